@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { SIGNS } from '../lib/services/compose/mounts/evidence/signs.ts';
 import { joinDatabasePatterns } from '../lib/services/docker/programs.ts';
+import { TOOL_STATE_FOLDER } from '../lib/services/rules/data/tool-state.ts';
 
 export const MONITOR_SIGNS_FILE = fileURLToPath(new URL('../templates/everswarm/resources/signs.py', import.meta.url));
 
@@ -19,6 +20,7 @@ export function monitorSigns(): string {
     '',
     `DATABASE_IMAGE = ${pythonString(`(^|/)${joinDatabasePatterns('names')}(:[^/]*$|@|$)`, '')}`,
     `DATABASE_PROCESS = ${pythonString(joinDatabasePatterns('servers'), '')}`,
+    `TOOL_FOLDER = ${pythonString(TOOL_STATE_FOLDER.source, '')}`,
     'SIGNS = {',
     ...Object.entries(SIGNS).map(([name, pattern]) => `    "${name}": ${pythonString(pattern, '    ')},`),
     '}',

@@ -14,6 +14,8 @@ SCALING = ("everswarm.replicas", "everswarm.cpu")
 RUN = "everswarm.job"
 # The label of services that run one command for a person. For a release step, it names the stack.
 ONCE = "everswarm.once"
+# The label of a local volume with the files that a command has copied out of a task.
+SAVED = "everswarm.saved"
 # Each write erases Swarm's note of a rollback. So the controller keeps the rollback's time in this label.
 ROLLED_BACK = "everswarm.rolled-back"
 # The states of a task that has ended.

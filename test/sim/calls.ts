@@ -5,7 +5,9 @@ import { TAG } from '../../lib/base/names.ts';
 export function isChange(name: string, input: object): boolean {
   if (name === 'SendCommand') {
     if (/-registration-[0-9a-f]{12}$/.test(String(Reflect.get(input, 'DocumentName')))) {
-      return ['stop', 'force'].includes(String(Reflect.get(Object(Reflect.get(input, 'Parameters')), 'step')));
+      return ['stop', 'force', 'finish'].includes(
+        String(Reflect.get(Object(Reflect.get(input, 'Parameters')), 'step')),
+      );
     }
     const isProbe =
       /-(probe|network|addresses|loads|services|start-trial|replicas|usage|monitor|impact|ami-trial)-[0-9a-f]{12}$/.test(

@@ -107,7 +107,7 @@ const ALARM_TEXTS: Readonly<Record<AlarmKey, AlarmText>> = {
     firstStep: askToRun(DOCTOR, (run) => `${run} names the worker, and says how to free its disk.`),
   },
   'refresh-held': {
-    what: "A machine doesn't get the newer AMI, because a service or a local volume on it could not come back.",
+    what: "A machine doesn't get the newer AMI, because a service or its data could not come back.",
     // Subscribers of the alarms' topic get only this text, and no other mail about a local volume.
     firstStep: askToRun(
       DOCTOR,

@@ -16,6 +16,7 @@ import { hasProvenFault } from '../starts/faults.ts';
 import { isUnknownToLeader, takesTasks } from '../swarm/swarm-view.ts';
 import { isDonor } from '../trials/trial.ts';
 import { findRivalForRoom, findUnplaceable, meetsConstraints } from './places.ts';
+import { type DataPlace, findUnlistedData } from './task-data.ts';
 import { findWorkerOfNode, needsRepair, replaceWorkerClaims } from './worker-claims.ts';
 
 /** A planned drain, restart, replacement or removal of a machine, each of which stops the machine's tasks. */
@@ -43,7 +44,13 @@ export type ImpactLoss =
   | { readonly kind: 'no-room'; readonly service: string; readonly rival: string }
   /** Only the service's old tasks work, and Swarm would replace them with tasks like those of its failed update. */
   | { readonly kind: 'failed-update'; readonly service: string }
-  | { readonly kind: 'local-data'; readonly volume: string; readonly services: readonly string[] }
+  /** Data without a disk. Without `place`, it is in a local volume. */
+  | {
+      readonly kind: 'local-data';
+      readonly volume: string;
+      readonly services: readonly string[];
+      readonly place?: DataPlace;
+    }
   /**
    * The machine is the service's only healthy target in the load balancer. `movesWithTask` is true if the port is
    * published with `mode: host`, so that the machine which gets the task becomes the new target.
@@ -90,7 +97,7 @@ export function assessImpact(cluster: Cluster, disruption: Disruption): MachineI
       ...findServicesWithoutPlace(context, paused),
       ...findContestedRoom(context, paused),
       ...findFailedUpdates(context, paused),
-      ...findLocalData(context),
+      ...findDataWithoutDisk(context),
       ...findLastTargets(context),
       ...findLastProxies(context, paused),
     ],
@@ -255,6 +262,15 @@ function returnsToSameMachine(context: DisruptionContext, service: WorkloadSeen)
     instance.logicalId === undefined ? ['node.hostname', 'node.id', 'node.ip'] : ['node.hostname'];
   const attributes = { ...node.attributes, ...Object.fromEntries(changedAttributes.map((key) => [key, 'a new one'])) };
   return meetsConstraints(service, { ...node, attributes });
+}
+
+function findDataWithoutDisk(context: DisruptionContext): readonly ImpactLoss[] {
+  const inVolumes = findLocalData(context);
+  // A saved volume is a known local volume too while the controller has the order to give it a disk.
+  const unlisted = findUnlistedData(context.cluster, context, losesOwnDisk(context)).filter(
+    ({ volume }) => !inVolumes.some((loss) => loss.kind === 'local-data' && loss.volume === volume),
+  );
+  return [...inVolumes, ...unlisted.map((data) => ({ kind: 'local-data', ...data }) as const)];
 }
 
 /**

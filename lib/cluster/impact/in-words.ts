@@ -1,4 +1,5 @@
 import { shortList } from '../../base/text/few.ts';
+import { shellWord } from '../../base/text/shell-words.ts';
 import { findLaunchRemedy, parseLaunchErrorCode } from '../launches/launch-remedies.ts';
 import type { ImpactLoss } from './impact.ts';
 
@@ -24,10 +25,8 @@ export function describeLoss(loss: ImpactLoss): string {
         );
       }
       return `the registry no longer has the image ${loss.image}, so ${loss.service} could not start on another machine`;
-    case 'local-data': {
-      const users = loss.services.length === 0 ? '' : ` of ${shortList(loss.services)}`;
-      return `the data that this machine has in the local volume ${loss.volume}${users} would be lost`;
-    }
+    case 'local-data':
+      return `${describeData(loss)} would be lost`;
     case 'last-target':
       return `this machine is the only healthy target of ${loss.service} in the load balancer`;
     case 'last-proxy':
@@ -50,16 +49,44 @@ export function describeRemedy(loss: ImpactLoss): string {
       if (loss.isRefused) return 'store a new access token in the secret that "registries" in swarm.yaml names';
       return `deploy ${loss.service} again, with an image that the registry has`;
     case 'local-data':
-      return (
-        `run "everswarm volumes keep ${loss.volume}", or, if its data may be lost at any time, ` +
-        'give the volume the label "everswarm.data: disposable"'
-      );
+      return adviseOnData(loss);
     case 'last-target':
       return loss.movesWithTask
         ? `run ${loss.service} on a second manager`
         : 'find out why the other managers fail their health checks';
     case 'last-proxy':
       return `run ${loss.service} on a second machine, and add that machine to your DNS records`;
+  }
+}
+
+type DataLoss = Extract<ImpactLoss, { readonly kind: 'local-data' }>;
+
+function describeData({ volume, services, place }: DataLoss): string {
+  const users = shortList(services);
+  switch (place?.kind) {
+    case undefined:
+      return `the data that this machine has in the local volume ${volume}${users && ` of ${users}`}`;
+    case 'task':
+      return `the data that ${users} keeps in ${place.path} without a disk`;
+    case 'machine-folder':
+      return `the database that ${users} keeps in this machine's folder ${place.folder}`;
+    case 'saved':
+      return `the files that a command has saved from a task to the local volume ${volume}`;
+  }
+}
+
+function adviseOnData({ volume, place }: DataLoss): string {
+  const giveUp = (owner: string) =>
+    `or, if its data may be lost at any time, give the ${owner} the label "everswarm.data: disposable"`;
+  switch (place?.kind) {
+    case undefined:
+      return `run "everswarm volumes keep ${volume}", ${giveUp('volume')}`;
+    case 'task':
+      return `run "everswarm volumes keep ${shellWord(volume)}", ${giveUp('service')}`;
+    case 'machine-folder':
+      return `export the database and import it into a volume ("everswarm docs load-data"), ${giveUp('service')}`;
+    case 'saved':
+      return `run "everswarm volumes keep ${volume} --from ${place.machine}"`;
   }
 }
 

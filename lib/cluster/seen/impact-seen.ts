@@ -43,6 +43,22 @@ export interface LocalCopies {
    * The container images of services that are still on the machine's disk, although their registry no longer has them.
    */
   readonly images: readonly string[];
+  /** The volumes with files that a command has saved from a task, and that no task mounts. @default none */
+  readonly saved?: readonly string[];
+  /** The data that running tasks keep without a named volume. @default none */
+  readonly taskData?: readonly TaskDataSeen[];
+  /** True if the machine's time ran out before it had searched all tasks for data. @default false */
+  readonly isUnfinished?: boolean;
+}
+
+export interface TaskDataSeen {
+  readonly service: string;
+  /** The folder in the container that needs a disk. */
+  readonly path: string;
+  /** One of the files with data. */
+  readonly file: string;
+  /** The machine's folder that is mounted at `path`. @default the data ends with the task */
+  readonly source?: string | undefined;
 }
 
 /** EC2's answer to a dry run of the launch. A dry run shows denials, but not whether EC2 has capacity. */
@@ -80,6 +96,8 @@ export interface WorkloadSeen {
   /** True if a task has a node, but is not running and healthy yet. */
   readonly isStarting: boolean;
   readonly movement: MovementSeen;
+  /** The paths in the service's containers whose data may be lost, as its labels say. @default none */
+  readonly disposablePaths?: readonly string[] | undefined;
 }
 
 /** What decides whether a service can leave a machine without an interruption. */

@@ -110,11 +110,24 @@ const SERVICE = z.object({
   runsOn: z.array(z.string()),
   isStarting: z.boolean(),
   movement: MOVEMENT,
+  disposablePaths: z.array(TEXT).optional(),
 });
 const NODE = z.object({ id: z.string(), attributes: z.record(z.string(), z.string()), free: RESOURCES });
 const WORKLOAD_ENTRY = z.union([z.object({ service: SERVICE }), z.object({ node: NODE })]);
+const VOLUME = z.string().regex(/^[\w.-]{1,255}$/);
+/** A task chooses its paths, and the stored status, which names them, must stay small. */
+const PATH = TEXT.transform((path) => path.slice(0, 255));
+const TASK_DATA = z.object({
+  service: TEXT,
+  path: PATH,
+  file: PATH,
+  source: PATH.transform((one) => one || undefined),
+});
 const COPY_ENTRY = z.union([
-  z.object({ volume: z.string().regex(/^[\w.-]{1,255}$/) }),
+  z.object({ volume: VOLUME }),
+  z.object({ saved: VOLUME }),
+  z.object({ data: TASK_DATA }),
+  z.object({ isUnfinished: z.literal(true) }),
   z.object({ image: z.string() }),
 ]);
 
@@ -132,7 +145,7 @@ export function parseWorkloads(text: string, instanceId: string): WorkloadsSeen 
 }
 
 /**
- * Parses which volumes and images a machine has locally (the SSM document `impact`, with `copies`).
+ * Parses which data and images a machine has locally (the SSM document `impact`, with `copies`).
  * @returns `undefined` for any other text
  */
 export function parseCopies(text: string, instanceId: string): LocalCopies | undefined {
@@ -141,6 +154,9 @@ export function parseCopies(text: string, instanceId: string): LocalCopies | und
     return {
       volumes: entries.flatMap((entry) => ('volume' in entry ? entry.volume : [])),
       images: entries.flatMap((entry) => ('image' in entry ? entry.image : [])),
+      saved: entries.flatMap((entry) => ('saved' in entry ? entry.saved : [])),
+      taskData: entries.flatMap((entry) => ('data' in entry ? entry.data : [])),
+      isUnfinished: entries.some((entry) => 'isUnfinished' in entry),
     };
   });
 }

@@ -1,6 +1,6 @@
 """Prints what would be lost with this machine's own disk. templates/README.md describes the lines.
 
-Usage: copies.py <socket of the engine> <images to look for, with commas>
+Usage: copies.py <socket of the engine> <images to look for, with commas> <label for disposable data> <its value>
 """
 
 import os
@@ -8,9 +8,15 @@ import sys
 
 from everswarm.engine import ask_engine, read_engine
 from everswarm.report import needs_engine, print_list
-from everswarm.swarm import Json
+from everswarm.reports.task_data import find_task_data
+from everswarm.resources.containers import service_of
+from everswarm.resources.isolation import isolate
+from everswarm.swarm import SAVED, Json
+from everswarm.time_limit import time_limit
 
 MOST_LINES = 4096
+# The controller waits twelve seconds for the answer.
+SEARCH_SECONDS = 7
 
 
 def has_local_data(volume: Json) -> bool:
@@ -25,10 +31,33 @@ def has_local_data(volume: Json) -> bool:
         return False
 
 
+def list_task_data(containers: list[Json], disposable: tuple[str, str]) -> list[Json]:
+    """If the time runs out, the list ends with a line that says so."""
+    entries: list[Json] = []
+    with time_limit(SEARCH_SECONDS):
+        docker_directory = read_engine("/info", seconds=SEARCH_SECONDS)["DockerRootDir"] if containers else ""
+        for listed in filter(service_of, containers):
+            with isolate("search a task for data"):
+                container = read_engine(f"/containers/{listed['Id']}/json", seconds=SEARCH_SECONDS)
+                found = find_task_data(container, docker_directory, disposable)
+                entries += ({"data": {"service": service_of(listed), **one._asdict()}} for one in found)
+        return entries
+    return [*entries, {"isUnfinished": True}]
+
+
+def list_saved_volumes(volumes: list[Json], containers: list[Json]) -> list[Json]:
+    """Once a service mounts a saved volume, that service says whether the data may be lost."""
+    mounted = {mount.get("Name") for container in containers for mount in container.get("Mounts") or []}
+    names = [volume["Name"] for volume in volumes if SAVED in (volume.get("Labels") or {})]
+    return [{"saved": name} for name in names if name not in mounted]
+
+
 @needs_engine()
 def main() -> None:
-    volumes = filter(has_local_data, read_engine("/volumes", seconds=6).get("Volumes") or [])
+    volumes = list(filter(has_local_data, read_engine("/volumes", seconds=6).get("Volumes") or []))
     wanted = filter(None, sys.argv[2].split(","))
     images = [image for image in wanted if ask_engine("GET", f"/images/{image}/json", seconds=2).status == 200]
     entries = [*({"image": one} for one in images), *({"volume": one["Name"]} for one in volumes)]
+    containers = read_engine("/containers/json", seconds=2)
+    entries += [*list_saved_volumes(volumes, containers), *list_task_data(containers, (sys.argv[3], sys.argv[4]))]
     print_list("copies", entries, MOST_LINES)

@@ -1,6 +1,6 @@
 """Prints where each service runs, and what its tasks need to start elsewhere. templates/README.md describes the lines.
 
-Usage: workloads.py <socket of the engine> <file for the answers of registries>
+Usage: workloads.py <socket of the engine> <file for the answers of registries> <label for disposable data> <its value>
 """
 
 import re
@@ -15,6 +15,8 @@ from everswarm.swarm import ADDRESS, ENDED, PRIVATE_ADDRESS, Json, labels_of
 MOST_LINES = 4096
 REGISTRY_SECONDS = 4
 MIB = 2**20
+# lib/services/compose/mounts/labels.ts describes these labels.
+MOUNT_LABEL_PREFIX = "everswarm.mount."
 
 
 def image_of(service: Json) -> str:
@@ -28,6 +30,14 @@ def in_units(resources: Json) -> Json:
 
 def reserved_by(template: Json) -> Json:
     return in_units((template.get("Resources") or {}).get("Reservations") or {})
+
+
+def describe_disposable_paths(labels: dict[str, str]) -> Json:
+    """Names the paths in a service's containers whose data a person has given up."""
+    key, value = sys.argv[3:5]
+    skipped = [name for name, mark in labels.items() if name.startswith(MOUNT_LABEL_PREFIX) and mark == "skip"]
+    paths = ["/"] if labels.get(key) == value else [name[len(MOUNT_LABEL_PREFIX):] for name in skipped]
+    return {"disposablePaths": paths} if paths else {}
 
 
 def describe_service(service: Json, tasks: list[Json], missing: dict[str, bool]) -> Json:
@@ -48,6 +58,7 @@ def describe_service(service: Json, tasks: list[Json], missing: dict[str, bool])
         "hostPorts": [f"{one.get('Protocol', 'tcp')}/{one['PublishedPort']}" for one in ports],
         "runsOn": sorted(task["NodeID"] for task in tasks if is_running(task)),
         "movement": describe_movement(service, tasks),
+        **describe_disposable_paths(labels),
     }
 
 

@@ -10,6 +10,14 @@ DATABASE_PROCESS = (
     "(postgres|mysqld|mariadbd|mongod|couchdb|cassandra|influxd|redis-server|valkey-s"
     "erver|rabbitmq-server)"
 )
+TOOL_FOLDER = (
+    "^(?!.*[/.](conda|mamba|pipx|pypoetry|pdm|uv)\\/(envs|venvs|virtualenvs|tools)\\/)."
+    "*(\\/\\.(config\\/|local\\/(share|state)\\/)?(ipython|jupyter|ptpython|bpython|xonsh|"
+    "nushell|fish|zsh|histdb|atuin|mcfly|psysh|pry|irb|powershell|mongodb\\/mongosh|aw"
+    "s|azure|gcloud|gsutil|oci|doctl|kube|pip|pipx|pypoetry|pdm|uv|conda|mamba|pnpm|b"
+    "un|composer|gem|nuget|NuGet|conan2?|cpanm?|cabal|stack\\/pantry)\\/|^\\/var\\/lib\\/("
+    "dnf|yum|pacman)\\/|^\\/nix\\/var\\/nix\\/)"
+)
 SIGNS = {
     "excused": (
         "^(?!.*/(uploads?|media|attachments)/).*?(/(?!\\.tmp/|tmp/([^/]*\\.sqlite3?)?$)[._]"

@@ -16,6 +16,7 @@ import time
 from typing import Any
 
 from everswarm.background import in_background
+from everswarm.swarm import SAVED
 
 # By the name of a volume: the path in the container.
 Folders = dict[str, str]
@@ -116,7 +117,8 @@ class CopyOut:
             aside = self.docker("volume", "create", f"{volume}.before-disk-{int(time.time())}")
             os.rename(data, os.path.join(self.volumes, aside, "_data"))
             os.mkdir(data)
-        self.docker("volume", "create", volume)
+        # The label keeps a refresh from deleting the volume before its data has a disk.
+        self.docker("volume", "create", volume, "--label", SAVED)
         fcntl.flock(os.open(os.path.dirname(data), os.O_RDONLY), fcntl.LOCK_EX)
 
     def first_copy(self) -> None:

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
-import { it } from 'node:test';
+import { describe, it } from 'node:test';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
 import { parseCopies, parseWorkloads } from '../../../lib/controller/observe/impact.ts';
 import { StubMachine } from '../../lib/aws/machine.ts';
@@ -173,10 +173,102 @@ it("impact lists the machine's volumes that have data, and its copies of missing
     volume('data', 'full'),
     volume('empty', 'devices'),
     volume('disk', 'full', { Options: { type: 'ext4' } }),
+    volume('rescued', 'full', { Labels: { 'everswarm.saved': '' } }),
   ];
+  answers.set('/containers/json', [200, []]);
   answers.set('/volumes', [200, { Volumes }]);
   assert.deepEqual(parseCopies(await made.report('copies', 'api:1,api:2'), ME), {
-    volumes: ['data'],
+    volumes: ['data', 'rescued'],
     images: ['api:1'],
+    saved: ['rescued'],
+    taskData: [],
+    isUnfinished: false,
+  });
+});
+
+it('impact lists the paths whose data a service may lose', async () => {
+  const labelled = (name: string, Labels: object) => {
+    const { ID, Spec } = service(name, '');
+    return { ID, Spec: { ...Spec, Labels } };
+  };
+  const services = [
+    labelled('cache', { 'everswarm.data': 'disposable' }),
+    labelled('plain', { 'everswarm.mount./app': 'image' }),
+    labelled('web', { 'everswarm.mount./app/thumbnails': 'skip' }),
+  ];
+  const lists = Object.entries({ '/services': services, '/nodes': [NODE], '/tasks': [] });
+  await using made = await createMachine(new Map(lists.map(([path, list]) => [path, [200, list]])));
+  const listed = parseWorkloads(await made.report('workloads'), ME)?.services ?? [];
+  assert.deepEqual(
+    listed.map(({ disposablePaths }) => disposablePaths),
+    [['/'], undefined, ['/app/thumbnails']],
+  );
+});
+
+describe("impact's search for a task's data", () => {
+  const SQLITE = 'SQLite format 3';
+  const ID = 'ab'.repeat(32);
+
+  /** The task's files lie below `layer`, `image`, `volume` (anonymous, at /data) and `folder` (bound to /db). */
+  async function search(files: Record<string, string>, { startedAgo = 3_600_000, isWritable = true } = {}) {
+    const answers = new Map<string, EngineAnswer>();
+    await using made = await createMachine(answers);
+    const at = (folder: string) => join(made.machine.directory, folder);
+    const empty = ['layer', 'image', 'volume', 'folder', 'docker'].map((folder) => [`${folder}/empty`, '']);
+    for (const [name = '', text = ''] of [...empty, ...Object.entries(files)]) await made.machine.put(name, text);
+    const Created = new Date(Date.now() - startedAgo).toISOString();
+    const container = {
+      Id: ID,
+      Created,
+      State: { StartedAt: Created },
+      Config: { WorkingDir: '/app', Hostname: ID.slice(0, 12) },
+      HostConfig: {},
+      GraphDriver: { Data: { UpperDir: at('layer'), LowerDir: at('image') } },
+      Mounts: [
+        { Type: 'volume', Name: 'c'.repeat(64), RW: true, Destination: '/data', Source: at('volume') },
+        { Type: 'bind', RW: isWritable, Destination: '/db', Source: at('folder') },
+      ],
+    };
+    answers.set('/volumes', [200, { Volumes: [] }]).set('/info', [200, { DockerRootDir: at('docker') }]);
+    answers.set('/containers/json', [200, [{ Id: ID, Labels: { 'com.docker.swarm.service.name': 'shop_web' } }]]);
+    answers.set(`/containers/${ID}/json`, [200, container]);
+    const { taskData = [] } = parseCopies(await made.report('copies'), ME) ?? assert.fail();
+    return taskData.map(({ service, path, source }) => `${service}:${path}${source ? ' on the machine' : ''}`).sort();
+  }
+
+  it('finds data outside all mounts, in an anonymous volume, and in a folder of the machine', async () => {
+    const files = {
+      'layer/app/uploads/cat.png': 'cat',
+      'layer/app/storage/invoice.pdf': 'due',
+      'layer/srv/shop.db': SQLITE,
+      'volume/appendonly.aof': 'set',
+      'folder/PG_VERSION': '17',
+    };
+    const paths = ['/app/storage', '/app/uploads', '/data', '/db on the machine', '/srv'];
+    assert.deepEqual(
+      await search(files),
+      paths.map((path) => `shop_web:${path}`),
+    );
+  });
+
+  it("takes neither caches, logs, certificates, the state of tools nor the image's files for data", async () => {
+    const files = {
+      'layer/tmp/uploads/part': 'half',
+      'layer/app/storage/logs/app.log': 'line',
+      'layer/app/report.txt': 'made again',
+      'layer/letsencrypt/acme.json': '{}',
+      'layer/root/.ipython/profile_default/history.sqlite': SQLITE,
+      'layer/app/cities.db': SQLITE,
+      'image/app/cities.db': SQLITE,
+      'volume/dump.rdb': 'cache',
+      [`volume/mnesia/rabbit@${ID.slice(0, 12)}/schema.DAT`]: 'queues',
+      'folder/settings.json': '{}',
+    };
+    assert.deepEqual(await search(files), []);
+  });
+
+  it('takes neither what a task writes during its start, nor a database that it only reads', async () => {
+    const files = { 'layer/app/uploads/default.png': 'logo', 'folder/PG_VERSION': '17' };
+    assert.deepEqual(await search(files, { startedAgo: 2_000, isWritable: false }), []);
   });
 });

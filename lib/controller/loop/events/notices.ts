@@ -1,7 +1,7 @@
 import type { EventRecord } from '../../../aws/store/events.ts';
 import type { ClusterStatus, HeldNoted } from '../../../aws/store/status.ts';
 import { formatAge } from '../../../base/text/words.ts';
-import { HOUR } from '../../../base/time.ts';
+import { DAY, HOUR } from '../../../base/time.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { HOLD_MESSAGES } from '../../../cluster/held-rules.ts';
 import type { LostMachine } from '../../../cluster/machine.ts';
@@ -61,6 +61,7 @@ export function createNoticeEvents(
       notice: { type: SWARM_EVENT.machineBack, id: `machine-back/${instanceId}`, group, instanceId },
     })),
     ...createHoldEvents(before, now),
+    ...createRefreshReminders(before, now),
   ];
 }
 
@@ -80,6 +81,25 @@ function createHoldEvents(before: ClusterStatus | undefined, now: ClusterStatus)
     const isKnown = localVolumes.every((volume) => reported.some((other) => other.localVolumes?.includes(volume)));
     const raisesAlarm = isRefresh === true && !isAlarmOn;
     return createPostponedActionEvent(held, isKnown || raisesAlarm);
+  });
+}
+
+const WEEK = 7 * DAY;
+
+/**
+ * Repeats every week that a machine lacks its security update, because the alarm `refresh-held` sends only one mail. A
+ * refresh begins in the weekly window, so the reminders come in the later windows. The same data gets one mail.
+ */
+function createRefreshReminders(before: ClusterStatus | undefined, now: ClusterStatus) {
+  const countWeeks = ({ since = now.at }: HeldNoted, at: number) => Math.max(0, Math.floor((at - since) / WEEK));
+  const holds = now.held.filter(({ isRefresh }) => isRefresh);
+  const byCause = Map.groupBy(holds, (held) => held.localVolumes?.join() ?? held);
+  return [...byCause.values()].flatMap(([held]) => {
+    if (held === undefined) return [];
+    const weeks = countWeeks(held, now.at);
+    if (weeks === countWeeks(held, before?.at ?? now.at)) return [];
+    const event = createPostponedActionEvent({ ...held, since: (held.since ?? 0) + weeks * WEEK }, false);
+    return { ...event, reason: `still without security updates after ${weeks * 7} days: ${held.reason}` };
   });
 }
 

@@ -16,6 +16,7 @@ import type { HeldRule } from '../../../cluster/held-rules.ts';
 import { classifyDisruption, findUnacceptedLosses, needsForce } from '../../../cluster/impact/consent.ts';
 import { assessImpact, type Disruption, type ImpactLoss, losesOwnDisk } from '../../../cluster/impact/impact.ts';
 import { describeLosses, describeRemedy, MAX_NAMED_LOSSES } from '../../../cluster/impact/in-words.ts';
+import { mayWaitForTaskData } from '../../../cluster/impact/task-data.ts';
 import { isKeyTrusted } from '../../../cluster/launches/key-trials.ts';
 import { LIMITS } from '../../../cluster/limits.ts';
 import { hasBegunOperation } from '../../../cluster/operations.ts';
@@ -306,6 +307,9 @@ function lacksAnswers(cluster: Cluster, disruption: Disruption): boolean {
   if (seen.launch?.kind === 'unknown') return true;
   if (cluster.nodesOn(instance.id).length === 0) return false;
   if (workloads === undefined) return true;
+  const isSearched = seen.copies !== undefined && seen.copies.isUnfinished !== true;
+  const mayHaveTaskData = workloads.services.length > 0 && mayWaitForTaskData(cluster, disruption);
+  if (cause === 'automatic' && mayHaveTaskData && !isSearched) return true;
   const mayHaveData = cause === 'automatic' && mayHaveLocalData(cluster);
   const mayHaveImage = workloads.services.some(({ isImageMissing }) => isImageMissing);
   return seen.copies === undefined && losesOwnDisk(disruption) && (mayHaveData || mayHaveImage);

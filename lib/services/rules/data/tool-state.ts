@@ -28,7 +28,10 @@ const TOOL_FOLDER = new RegExp(
 /** Package managers also install whole apps below their folders, and what such an app writes there is its data. */
 const INSTALLED_APP = /[/.](conda|mamba|pipx|pypoetry|pdm|uv)\/(envs|venvs|virtualenvs|tools)\//;
 
-const isToolFolder = (folder: string): boolean => TOOL_FOLDER.test(folder) && !INSTALLED_APP.test(folder);
+/** Matches a folder, with a slash at its end, that has the state of a tool. The machines use this pattern too. */
+export const TOOL_STATE_FOLDER = new RegExp(`^(?!.*${INSTALLED_APP.source}).*(${TOOL_FOLDER.source})`);
+
+const isToolFolder = (folder: string): boolean => TOOL_STATE_FOLDER.test(folder);
 
 type InspectedTask = TaskSeen & { readonly arriving?: readonly string[] };
 

@@ -24,3 +24,17 @@ it('a further local volume gets its own mail, because an alarm that is on sends 
 it("a local volume that holds a person's change gets one mail, because it raises no alarm", () => {
   assert.deepEqual(listMailed([], [hold('a', 'cache', false), hold('b', 'cache', false)]), ['a']);
 });
+
+it('data that holds a refresh gets one more mail every week', () => {
+  const held = [hold('a', 'web:/uploads'), hold('b', 'web:/uploads'), hold('c', 'cache', false)];
+  const at = (hours: number): ClusterStatus => Object({ at: hours * HOUR, held });
+  const events = Array.from({ length: 15 * 24 }, (_, hour) => createNoticeEvents(at(hour + 1), at(hour + 2))).flat();
+  assert.deepEqual(
+    events.map(({ subject, reason, notice }) => [subject, /\d+ days/.exec(reason ?? '')?.[0], notice?.isQuiet]),
+    [
+      ['a', '7 days', undefined],
+      ['a', '14 days', undefined],
+    ],
+  );
+  assert.notEqual(events[0]?.notice?.id, events[1]?.notice?.id);
+});

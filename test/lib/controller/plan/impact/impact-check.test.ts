@@ -6,6 +6,7 @@ import { LIMITS } from '../../../../../lib/cluster/limits.ts';
 import type { MachineOrder } from '../../../../../lib/cluster/records.ts';
 import type {
   ImpactSeen,
+  LocalCopies,
   MachineImpactSeen,
   NodeRoomSeen,
   WorkloadSeen,
@@ -330,5 +331,52 @@ describe('the last proxy of a cluster without a load balancer', () => {
     };
     assert.match(judgeRepair(1), LAST_PROXY);
     assert.equal(judgeRepair(2), 'allowed');
+  });
+});
+
+describe('data that is in no named volume', () => {
+  const UPLOAD = { service: 'api', path: '/app/uploads', file: '/app/uploads/cat.png' };
+  const having = (copies: Partial<LocalCopies>) => ({ copies: { volumes: [], images: [], ...copies } });
+  function judgeData(copies: Partial<LocalCopies>, action: Action, service = {}, cluster = wholeCluster()): string {
+    const seen = answers(cluster, [workload([W1, M2], service)], having(copies));
+    const { actions, held } = planAction(cluster, seen, action);
+    return actions.length > 0 ? 'allowed' : (held[0]?.reason ?? 'waits');
+  }
+
+  it('keeps its machine from a drain and a replacement, also if that machine passes its EBS volume on', () => {
+    for (const action of [terminate(W1), drain(W1), terminate(M2)])
+      assert.match(judgeData({ taskData: [UPLOAD] }, action), /"everswarm volumes keep api:\/app\/uploads"/);
+    const database = { ...UPLOAD, source: '/srv/db' };
+    assert.match(judgeData({ taskData: [database] }, terminate(M2)), /machine's folder \/srv\/db would be lost/);
+  });
+
+  it('holds nothing if it may be lost, or if it belongs to a job or a global service', () => {
+    const judgeFor = (service: Partial<WorkloadSeen>) => judgeData({ taskData: [UPLOAD] }, terminate(W1), service);
+    const services = [
+      { disposablePaths: ['/'] },
+      { disposablePaths: ['/app/uploads'] },
+      { mode: 'job' },
+      { mode: 'global' },
+    ] as const;
+    for (const service of services) assert.equal(judgeFor(service), 'allowed');
+    assert.match(judgeFor({ disposablePaths: ['/app/up'] }), /would be lost/);
+  });
+
+  it("delays neither a repair nor a person's order", () => {
+    const [broken, ordered] = [wholeCluster(), wholeCluster()];
+    breakStarts(broken, W1);
+    orderReplacement(ordered, W1);
+    const copies = { taskData: [UPLOAD], isUnfinished: true };
+    for (const cluster of [broken, ordered]) assert.equal(judgeData(copies, terminate(W1), {}, cluster), 'allowed');
+    assert.equal(judgeData(copies, restart(W1)), 'allowed');
+  });
+
+  it('is unknown while a search is unfinished', () => {
+    assert.equal(judgeData({ isUnfinished: true }, terminate(W1)), 'waits');
+  });
+
+  it('keeps a worker that has files which a rollback has saved, but no machine whose volumes survive', () => {
+    assert.match(judgeData({ saved: ['shop_saved'] }, terminate(W1)), /volumes keep shop_saved --from i-/);
+    assert.equal(judgeData({ saved: ['shop_saved'] }, terminate(M2)), 'allowed');
   });
 });

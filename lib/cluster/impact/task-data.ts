@@ -1,0 +1,70 @@
+/**
+ * Finds the data that only a machine itself can report, because no named volume of a service has it (Safety 24). The
+ * machine is asked before each disruption, so a hold ends as soon as the data has a disk, or may be lost.
+ */
+
+import type { Cluster } from '../cluster.ts';
+import type { TaskDataSeen, WorkloadSeen } from '../seen/impact-seen.ts';
+import type { Disruption } from './impact.ts';
+import { needsRepair } from './worker-claims.ts';
+
+/** Where data lies that is in no local volume of a service. */
+export type DataPlace =
+  /** In a task's own files or anonymous volumes, which end with the task. */
+  | { readonly kind: 'task'; readonly path: string }
+  /** A database in a folder of the machine, which the task mounts. */
+  | { readonly kind: 'machine-folder'; readonly folder: string }
+  /** A local volume with the files that a rollback or `remove` has saved from a task, and that has got no disk. */
+  | { readonly kind: 'saved'; readonly machine: string };
+
+export interface UnlistedData {
+  /** The name by which `everswarm volumes keep` and a person's consent know the data, such as `shop_web:/uploads`. */
+  readonly volume: string;
+  readonly services: readonly string[];
+  readonly place: DataPlace;
+}
+
+/** The folder of the EBS volume that a machine with a fixed IP address passes on to its replacement. */
+const DOCKER_FOLDER = '/var/lib/docker';
+
+/** False for a repair, which never waits for such data. Only a repair restarts Docker or reboots a machine. */
+export function mayWaitForTaskData(cluster: Cluster, { instance, kind }: Disruption): boolean {
+  return kind !== 'restart' && !needsRepair(cluster, instance);
+}
+
+/** @param losesOwnDisk whether the disk with Docker's data ends with the machine */
+export function findUnlistedData(
+  cluster: Cluster,
+  disruption: Disruption,
+  losesOwnDisk: boolean,
+): readonly UnlistedData[] {
+  if (!mayWaitForTaskData(cluster, disruption)) return [];
+  const { id, logicalId = id } = disruption.instance;
+  const { machines, workloads } = cluster.observation.impact ?? {};
+  const { taskData = [], saved = [] } = machines?.get(id)?.copies ?? {};
+  // In a cluster with one machine, the task has nowhere else to start, so it finds a folder again that survives.
+  const isFoundAgain = ({ source }: TaskDataSeen) =>
+    source !== undefined && isBelow(DOCKER_FOLDER, source) && cluster.machines.length === 1 && !losesOwnDisk;
+  // Without the managers' list of services, nothing says that the data may be lost.
+  const isNeeded = (data: TaskDataSeen) => workloads?.services.some((service) => needsData(service, data)) ?? true;
+  const inTasks = taskData.filter((data) => isNeeded(data) && !isFoundAgain(data)).map(describeTaskData);
+  const inSavedVolumes = (losesOwnDisk ? saved : []).map(
+    (volume): UnlistedData => ({ volume, services: [], place: { kind: 'saved', machine: logicalId } }),
+  );
+  // Several replicas on one machine have their data at the same path.
+  return [...new Map([...inTasks, ...inSavedVolumes].map((data) => [data.volume, data])).values()];
+}
+
+/** A job and a global service begin empty on each machine anyway. */
+function needsData({ name, mode, disposablePaths = [] }: WorkloadSeen, { service, file }: TaskDataSeen): boolean {
+  return name === service && mode === 'replicated' && !disposablePaths.some((path) => isBelow(path, file));
+}
+
+function describeTaskData({ service, path, source }: TaskDataSeen): UnlistedData {
+  const place: DataPlace = source === undefined ? { kind: 'task', path } : { kind: 'machine-folder', folder: source };
+  return { volume: `${service}:${path}`, services: [service], place };
+}
+
+function isBelow(folder: string, path: string): boolean {
+  return `${path}/`.startsWith(`${folder.replace(/\/$/, '')}/`);
+}
