@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { runSeeds } from './campaign.ts';
+import { hunt, ROLLBACK_COPIES_NOTHING } from './planted.ts';
 import { NOTES } from './scripts/script.ts';
 import { deploy, story } from './scripts/stories.ts';
 
@@ -29,6 +30,10 @@ describe('the simulation of deploy', () => {
     const { failures, counts } = await runSeeds({ stories: 'incidents', from: 1, seeds: 5 });
     assert.deepEqual(failures, []);
     assert.ok(counts.has('crashes before a rollback'));
+  });
+
+  it('notices if a rollback loses a file that its plan has named', async () => {
+    assert.equal(await hunt(ROLLBACK_COPIES_NOTHING, { seeds: 1 }), 1);
   });
 
   it("keeps a disk that holds a part of a database's folder in a rollback, also if the database is down", async () => {

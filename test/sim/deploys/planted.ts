@@ -4,7 +4,7 @@ import { CONTAINER, HOSTNAME, type ServiceSpec, withValue } from '../../../lib/s
 import type { ContainerSeen, MountedFile } from '../../../lib/services/swarm/answers.ts';
 import { withAny } from '../../lib/services/json-paths.ts';
 import type { look } from './model/look.ts';
-import { incidentStory } from './people/incidents.ts';
+import { incidentStory, uploadsBeforeRollbackStory } from './people/incidents.ts';
 import { editingStory } from './people/play.ts';
 import type { Rule } from './rules/findings.ts';
 import {
@@ -96,6 +96,13 @@ const COPIES_NOTHING: Seams = {
   },
 };
 
+export const ROLLBACK_COPIES_NOTHING: PlantedBug = {
+  name: 'a rollback copies no files',
+  caughtBy: 'seen-file',
+  seams: COPIES_NOTHING,
+  storyOf: uploadsBeforeRollbackStory,
+};
+
 const lost = (name: string, seams: Seams): PlantedBug => ({ name, seams, caughtBy: 'lost-write' });
 
 const changedLines = (from: RegExp, to: string): Seams => ({ line: (real) => real.replace(from, to) });
@@ -118,7 +125,6 @@ const BUGS_IN_INCIDENTS: readonly PlantedBug[] = [
     seams: { exit: (real, { words }) => (words[0] === 'rollback' && real === 0 ? 3 : real) },
   },
   { name: 'a return does not name a newer variable', caughtBy: 'incomplete-return', seams: changedLines(/LEVEL/g, '') },
-  { name: 'a rollback copies no files', caughtBy: 'seen-file', seams: COPIES_NOTHING },
   { name: 'the look misses uploads at the path of a new disk', caughtBy: 'new-mount', seams: blindIn('deploy') },
   {
     name: 'the look misses a database outside all volumes',
@@ -181,6 +187,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     caughtBy: 'remedy',
     seams: { line: (text) => text.replace(/(?<=\{ name: )shop_/, '') },
   },
+  ROLLBACK_COPIES_NOTHING,
   ...BUGS_IN_INCIDENTS.map((bug) => ({ ...bug, storyOf: incidentStory })),
 ];
 

@@ -24,6 +24,26 @@ export function incidentStory(seed: number): Story {
   };
 }
 
+/**
+ * An app without mounts is released twice, and gets its first uploads only then. So the rollback meets files that no
+ * refusal has made anybody keep, which is rare in `incidentStory`.
+ */
+export function uploadsBeforeRollbackStory(seed: number): Story {
+  return async (world, ledger) => {
+    const team = new Team(world, ledger, seed);
+    const project = newProject(team.dice, 'acme/shop');
+    project.services = [{ name: 'app', kind: 'app', image: undefined, mounts: [], variable: 0, replicas: 1 }];
+    project.sources = { ...project.sources, volumes: [], data: ['/app/media/photo.jpg'] };
+    ledger.hasUsers = false;
+    await insist(team, { ...PLAIN, stack: 'shop', project, skip: [] });
+    const release = again(team, shopOf(team));
+    for (const entry of release.project.services) entry.variable += 1;
+    ledger.hasUsers = true;
+    await insist(team, release);
+    await rollBack(team, shopOf(team));
+  };
+}
+
 const shopOf = ({ stacks }: Team): Stack => stacks.get('shop') ?? assert.fail('shop is not deployed');
 
 function projectWithSite(dice: Dice): Project {
