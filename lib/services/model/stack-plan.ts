@@ -98,6 +98,8 @@ export interface DataSave {
   readonly machine: string;
   readonly container: string;
   readonly paths: readonly string[];
+  /** The paths whose disks must not be mounted there again, because they would hide the code of later images. */
+  readonly pathsWithCode: readonly string[];
   /** Swarm keeps the stopped container, so its files can be copied after the task has ended. */
   readonly keepsContainer: boolean;
 }

@@ -93,7 +93,7 @@ function nameVolumes(saves: readonly DataSave[], facts: VolumeFacts): readonly N
       const isCovered = mountsOf(save.next).some(
         ({ Source, Target }) => Source && normalizeMountPath(Target ?? '') === path,
       );
-      const hasUsualName = isFree && !isCovered;
+      const hasUsualName = isFree && !isCovered && !save.pathsWithCode.includes(path);
       const volume = hasUsualName ? usual : `${stack}_saved.${name}.${shortHash(save.container + path)}`;
       taken.add(volume);
       return { path, volume, hasUsualName };

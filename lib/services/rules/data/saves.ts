@@ -26,9 +26,12 @@ export function listDataSaves(
   findRisks: (task: TaskSeen) => readonly DataRisk[],
 ): readonly DataSave[] {
   return tasks.flatMap((task) => {
-    const paths = findRisks(task).flatMap(({ path, file, isGuarded }) => (isGuarded && file !== undefined ? path : []));
-    if (paths.length === 0 || task.id === undefined) return [];
-    return { ...ending, machine: task.machine, container: task.id, paths };
+    const risks = findRisks(task).filter(({ file, isGuarded }) => isGuarded && file !== undefined);
+    if (risks.length === 0 || task.id === undefined) return [];
+    const paths = risks.map(({ path }) => path);
+    // A database returns to its path despite the code, because its service must not start on an empty database.
+    const pathsWithCode = risks.flatMap(({ path, code, isDatabase }) => (code && !isDatabase ? path : []));
+    return { ...ending, machine: task.machine, container: task.id, paths, pathsWithCode };
   });
 }
 
