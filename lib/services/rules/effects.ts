@@ -14,7 +14,7 @@ import {
   type PlanFinding,
   type PlanFindings,
   type PlanMessageKind,
-  type WarningKind,
+  type PlanWarningKind,
 } from './findings.ts';
 
 /** How a finding is shown if the command continues. */
@@ -185,7 +185,7 @@ export function listRuledWarnings(rulings: readonly Ruling[]): readonly PlanWarn
 /** Passes warnings that no rule has found, such as those about a stack's history, through the table. */
 export function ruleOnWarnings(
   request: Request,
-  texts: readonly (readonly [WarningKind, readonly string[]])[],
+  texts: readonly (readonly [PlanWarningKind, readonly string[]])[],
 ): readonly PlanWarning[] {
   const findings = texts.flatMap(([kind, ofKind]) => ofKind.map((text) => asWarning(kind, text)));
   return listRuledWarnings(ruleOnFindings(findings, request));

@@ -20,7 +20,7 @@ interface FindingOrigin {
  * The reasons why a finding may stay a mere warning. A finding that fits none of them, because it would lose data or
  * give a wrong result under default settings, must be an `Objection`.
  */
-export type WarningKind =
+export type PlanWarningKind =
   /** The running stack has the same problem already, so a refusal would protect nothing. */
   | 'existingFault'
   /** The user has asked for this change, by an edit, an option or the command itself. */
@@ -47,7 +47,7 @@ export type WarningKind =
   | 'unknownFact';
 
 export type PlanMessageKind =
-  WarningKind | 'line' | 'note' | 'news' | 'dataNotYetAtRisk' | 'unsearchedTask' | 'unknownVersion' | 'closesHost';
+  PlanWarningKind | 'line' | 'note' | 'news' | 'dataNotYetAtRisk' | 'unsearchedTask' | 'unknownVersion' | 'closesHost';
 
 /** A finding that stops no command. */
 export interface PlanMessage extends FindingOrigin {
@@ -150,7 +150,7 @@ export const asLine = (text: Note): PlanFinding => ({ kind: 'line', text });
 /** A note about what this very release does. Unlike other notes, it is shown again if the next release does the same. */
 export const asNews = (text: string): PlanFinding => ({ kind: 'news', text });
 export const asNote = (text: Note): PlanFinding => ({ kind: 'note', text });
-export const asWarning = (kind: WarningKind, text: string): PlanFinding => ({ kind, text });
+export const asWarning = (kind: PlanWarningKind, text: string): PlanFinding => ({ kind, text });
 
 export function attributeFindings(service: string, findings: PlanFindings): PlanFindings {
   return findings.map((finding) => ({ ...finding, service }));
