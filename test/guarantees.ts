@@ -117,4 +117,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   },
   47: { tests: ['ends a connection whose other end has vanished', 'keeps the timers that the app or its sysctls'] },
   48: { tests: ['a variable that had a value', 'a plan that reads other files than the running release'] },
+  49: { tests: ['is rolled back before Docker stops its unhealthy task'] },
 };

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { BAD_VERSIONS, composeOf, type Version } from '../../lab/bench/releases/versions.ts';
-import { Caller } from '../../lab/bench/roll/caller.ts';
 import { operatorOf } from '../../lab/bench/roll/commit.ts';
 import { canRunRealMachines } from '../../lab/state.ts';
 import { explainRefusedConnection } from '../../lib/services/follow/diagnosis.ts';
@@ -14,7 +13,7 @@ import { ServiceFolder } from './service-folder.ts';
 const skip = !canRunRealMachines() && 'simulated machines have no Docker';
 const ON_A_WORKER = { placement: { constraints: ['node.role==worker'] } };
 
-/** The short form of `npm run bench -- releases`. This cluster has no load balancer, so clients call a published port. */
+/** With `unhealthy-versions.long.test.ts`, this is the short form of `npm run bench -- releases`. */
 describe('bad deployments on real engines', { skip }, () => {
   const { get, lastTests } = sharedCluster('services');
   let folder: ServiceFolder;
@@ -34,40 +33,7 @@ describe('bad deployments on real engines', { skip }, () => {
       deploy: { ...ON_A_WORKER, ...version.deploy, ...more },
     });
 
-  /** Deploys a good version and then an unhealthy one, while a client calls the service. */
-  async function deployUnhealthy(stack: string, port: number, version: Version) {
-    const first = { update_config: { order: 'start-first' } };
-    const good = await deploy(stack, shop(`${port}:80`, version, first));
-    assert.equal(good.code, 0, good.stderr);
-    await using caller = new Caller(get().stage, port);
-    const unhealthy = { ...version, ...BAD_VERSIONS['fails its health check'] };
-    const { code, stderr } = await deploy(stack, shop(`${port}:80`, unhealthy, first));
-    const { calls, failures } = await caller.stop();
-    assert.equal(code, 1, stderr);
-    return { stderr, calls, failures };
-  }
-
   describe('side by side', { concurrency: true }, () => {
-    // Swarm may stop an old task for an unhealthy one that exits with 0 (decision 129). These two tests each follow
-    // one of the manual's remedies.
-    it('lose no request of two replicas if the new version never becomes healthy, and say why', async () => {
-      const { stderr, calls, failures } = await deployUnhealthy('kept', 8091, { deploy: { replicas: 2 } });
-      assert.match(stderr, /error: kept_web: Swarm rolled it back: .*after its health check had failed/);
-      assert.match(stderr, /The health check ended with exit code 1, and wrote:\n.* 404 Not Found/);
-      assert.match(stderr, /web +2 of 2 +the previous version is back/);
-      assert.match(stderr, /everswarm rollback kept/);
-      assert.deepEqual([calls > 0, failures], [true, []]);
-    });
-
-    it('lose no request of one replica if the unhealthy version exits with 143', async () => {
-      const command = 'mkdir /www; echo up > /www/up; echo shop > /www/index.html; exec httpd -f -h /www -p 80';
-      const { stderr, calls, failures } = await deployUnhealthy('single', 8092, { command });
-      // Docker gives this reason only for an exit code other than 0.
-      assert.match(stderr, /error: single_web: Swarm rolled it back: unhealthy container/);
-      assert.match(stderr, /web +1 of 1 +the previous version is back/);
-      assert.deepEqual([calls > 0, failures], [true, []]);
-    });
-
     it('show the last lines of a task on a worker, and that it lacked memory', async () => {
       const once = { restart_policy: { condition: 'none' } };
       const { code, stderr } = await deploy('hungry', shop('80', BAD_VERSIONS['lacks memory'], once));

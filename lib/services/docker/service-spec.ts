@@ -42,7 +42,7 @@ export const MOUNT = fields({
 export type Mount = z.output<typeof MOUNT>;
 
 /** A service's healthcheck. Its durations are in nanoseconds, like all durations in a spec. */
-const HEALTHCHECK = fields({
+export const HEALTHCHECK = fields({
   Test: TEXTS,
   Interval: NUMBER,
   Retries: NUMBER,
@@ -89,7 +89,14 @@ const RESTART_POLICY = fields({ Condition: TEXT, Delay: NUMBER, MaxAttempts: NUM
 export type RestartPolicy = z.output<typeof RESTART_POLICY>;
 
 const RESOURCES = fields({ NanoCPUs: NUMBER, MemoryBytes: NUMBER });
-const UPDATE_CONFIG = fields({ Parallelism: NUMBER, FailureAction: TEXT, Monitor: NUMBER, Order: TEXT });
+const UPDATE_CONFIG = fields({
+  Parallelism: NUMBER,
+  Delay: NUMBER,
+  FailureAction: TEXT,
+  MaxFailureRatio: NUMBER,
+  Monitor: NUMBER,
+  Order: TEXT,
+});
 
 /**
  * The spec of a service, as far as this program reads or writes it. Add a field here before you use it.

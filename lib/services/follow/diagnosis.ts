@@ -14,7 +14,7 @@ import { explainUnrunnableCheck } from './unrunnable-check.ts';
 
 /** What is known about a task that does not work. */
 export interface TaskEvidence {
-  readonly service: Pick<ServiceState, 'name' | 'stack' | 'disks' | 'mounts'>;
+  readonly service: Pick<ServiceState, 'name' | 'stack' | 'disks' | 'mounts'> & Partial<Pick<ServiceState, 'update'>>;
   readonly task: TaskStatus;
   /** The last lines that the task wrote; `undefined` if Docker did not return them. */
   readonly lines: readonly string[] | undefined;
@@ -154,7 +154,7 @@ function explainFailedCheck(evidence: TaskEvidence, output: string): string | un
     );
   }
   if (!/connection refused|ECONNREFUSED|couldn't connect|could not connect/i.test(output)) return undefined;
-  const hasLongStartPeriod = disks !== undefined && task.state === 'starting';
+  const hasLongStartPeriod = disks !== undefined && task.state === 'starting' && !service.update?.rollsBack;
   return (
     'Nothing listens where the health check asks. Check its port, ask 127.0.0.1, and let the server listen on ' +
     `0.0.0.0. If the server starts slowly, ${hasLongStartPeriod ? 'wait for it' : 'raise healthcheck.start_period'}.`

@@ -10,6 +10,7 @@ import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import type { ContainerFacts } from '../swarm/terminal/examine.ts';
 import type { ContainerRunner } from '../swarm/terminal/in-container.ts';
 import { diagnoseTask, explainLackOfMemory, MAX_QUOTED_LINES, type TaskEvidence } from './diagnosis.ts';
+import { type FollowedService, listFailedTasks } from './progress.ts';
 
 /** A service that does not work. */
 export interface TroubledService extends Pick<TaskEvidence, 'inheritsCheck'> {
@@ -17,6 +18,31 @@ export interface TroubledService extends Pick<TaskEvidence, 'inheritsCheck'> {
   readonly reason: string;
   /** The task that best shows why the service doesn't work. */
   readonly task: TaskState | undefined;
+}
+
+/** Says why a service doesn't run yet, and picks the task that shows it. Returns `undefined` for a stable service. */
+export function findServiceTrouble(
+  { service, progress, missing }: FollowedService,
+  since: number,
+): TroubledService | undefined {
+  if (progress.kind === 'running' && missing === 0) return undefined;
+  if (progress.kind === 'failed' && progress.task) return { service, reason: progress.reason, task: progress.task };
+  const { tasks, running, desired } = service;
+  const reason = progress.kind === 'running' ? 'its tasks have not stayed up long enough yet' : progress.reason;
+  const failuresSinceUpdate =
+    progress.kind === 'failed' ? listFailedTasks(service, service.update?.startedAt ?? since) : [];
+  const task =
+    listFailedTasks(service, since)[0] ??
+    failuresSinceUpdate[0] ??
+    tasks.find(({ wanted, state }) => wanted && (service.runsOnce || state !== 'running') && state !== 'complete') ??
+    tasks.find(({ state, isOutdated }) => state === 'failed' && !isOutdated);
+  return {
+    service,
+    reason: reason ?? (service.runsOnce ? 'it has not ended yet' : `${running} of ${desired} tasks run`),
+    // A service that its restart policy leaves stopped gets no task to examine, because an earlier failed task doesn't
+    // explain why it is down.
+    task: service.stopped === undefined ? task : undefined,
+  };
 }
 
 /**

@@ -12,7 +12,7 @@ import { readServices, type ServiceState } from '../swarm/stack-state.ts';
 import type { ElectionHealth } from './election-health.ts';
 import type { FinishedServices } from './ends/finished-services.ts';
 import type { UnhealthyEnds } from './ends/unhealthy-ends.ts';
-import type { TroubledService } from './explain-tasks.ts';
+import { findServiceTrouble, type TroubledService } from './explain-tasks.ts';
 import { chooseWait, STACK_POLL_MS, STARTING_WAIT_MS } from './next-reading.ts';
 import type { WatchOutage } from './outage.ts';
 import { withoutSurplus } from './placed.ts';
@@ -22,7 +22,6 @@ import {
   isStopping,
   judgeServiceProgress,
   lacksMachineOrDisk,
-  listFailedTasks,
   type ServiceProgress,
 } from './progress.ts';
 import { describeServiceProgress } from './progress-line.ts';
@@ -30,6 +29,7 @@ import type { ExamineTask, StackReadiness } from './readiness.ts';
 import type { FindRoom } from './room.ts';
 import { tellSlowStart } from './slow-start.ts';
 import { calculateWaitLeft, isOverdue, type WaitLimit } from './stopping.ts';
+import type { UnhealthyStarts } from './unhealthy-starts.ts';
 import { Uptimes } from './uptime.ts';
 
 export interface StackOutcome {
@@ -76,6 +76,8 @@ export interface FollowOptions extends WaitLimit {
   readonly electionHealth?: ElectionHealth;
   /** Finds the tasks that Docker has stopped as unhealthy. A command shares one finder. @default Swarm's word counts */
   readonly unhealthyEnds?: UnhealthyEnds;
+  /** Rolls back an update whose new task isn't healthy in time. A command shares one. @default Swarm acts later */
+  readonly unhealthyStarts?: UnhealthyStarts;
   /** Warns about a service that is down. A command shares one watcher. @default the service only gets a progress line */
   readonly watchOutage?: WatchOutage;
   /** Ends the waiting. @default Ctrl-C */
@@ -177,13 +179,15 @@ export async function followStack(
 /** Returns how the manager should wait for the stack's next change. Without a fingerprint, this pauses instead. */
 async function prepareNextReading(
   read: ServicesRead,
-  { all }: StackReading,
+  { all, now }: StackReading,
   following: FollowState,
 ): Promise<StateWait> {
-  const { clock, signal, steer } = following;
+  const { clock, signal, steer, unhealthyStarts } = following;
   // If a service has just been deployed because its `depends_on` is now met, wait only briefly, to show it soon.
   const hasNewServices = listAwaitedServices(read, following).length > all.length;
-  const wait = createWait(following, hasNewServices ? STACK_POLL_MS : chooseWait(all, steer !== undefined));
+  const usualWait = hasNewServices ? STACK_POLL_MS : chooseWait(all, steer !== undefined);
+  const services = all.map(({ service }) => service);
+  const wait = createWait(following, Math.min(usualWait, unhealthyStarts?.calculateWait(services, now) ?? Infinity));
   if (read.fingerprint !== undefined) return { ...wait, after: { clock: read.at, fingerprint: read.fingerprint } };
   await sleepUntilAborted(clock, Math.min(STACK_POLL_MS, wait.milliseconds), signal);
   return createWait(following, 0);
@@ -270,7 +274,8 @@ async function judgeServices(read: ServicesRead, following: FollowState): Promis
       stoppedByCheck: await unhealthyEnds?.find(service, moment),
       ...(await electionHealth?.judgeEnds(service, moment)),
     });
-    all.push({ service, progress, missing: uptimes.missing(service, now), doubt });
+    const lateStart = await following.unhealthyStarts?.enforceLimit(service, now);
+    all.push({ service, progress: lateStart ?? progress, missing: uptimes.missing(service, now), doubt });
   }
   return { all, ...moment };
 }
@@ -369,29 +374,4 @@ export async function readStack(session: ManagerSession, stack: string | undefin
     if (isTransientSessionError(error)) return undefined;
     throw error;
   }
-}
-
-/** Says why a service doesn't run yet, and picks the task that shows it. Returns `undefined` for a stable service. */
-export function findServiceTrouble(
-  { service, progress, missing }: FollowedService,
-  since: number,
-): TroubledService | undefined {
-  if (progress.kind === 'running' && missing === 0) return undefined;
-  if (progress.kind === 'failed' && progress.task) return { service, reason: progress.reason, task: progress.task };
-  const { tasks, running, desired } = service;
-  const reason = progress.kind === 'running' ? 'its tasks have not stayed up long enough yet' : progress.reason;
-  const failuresSinceUpdate =
-    progress.kind === 'failed' ? listFailedTasks(service, service.update?.startedAt ?? since) : [];
-  const task =
-    listFailedTasks(service, since)[0] ??
-    failuresSinceUpdate[0] ??
-    tasks.find(({ wanted, state }) => wanted && (service.runsOnce || state !== 'running') && state !== 'complete') ??
-    tasks.find(({ state, isOutdated }) => state === 'failed' && !isOutdated);
-  return {
-    service,
-    reason: reason ?? (service.runsOnce ? 'it has not ended yet' : `${running} of ${desired} tasks run`),
-    // A service that its restart policy leaves stopped gets no task to examine, because an earlier failed task doesn't
-    // explain why it is down.
-    task: service.stopped === undefined ? task : undefined,
-  };
 }

@@ -16,6 +16,7 @@ import { createOutageWatcher, type WatchOutage } from '../follow/outage.ts';
 import { StackReadiness } from '../follow/readiness.ts';
 import { createRoomFinder } from '../follow/room.ts';
 import { TimeoutStopwatch } from '../follow/stopping.ts';
+import { UnhealthyStarts } from '../follow/unhealthy-starts.ts';
 import type { WaitOptions } from '../model/options.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import type { PlannedIngress } from '../model/plan-input.ts';
@@ -227,6 +228,7 @@ function beginChange(deployment: DeployContext, { plan, ingress }: Planned, { wa
     findRoom: createRoomFinder(operator),
     electionHealth: new ElectionHealth(deployment),
     unhealthyEnds: new UnhealthyEnds(deployment),
+    unhealthyStarts: new UnhealthyStarts(deployment, plan),
   };
   const stopwatch = isStrict ? undefined : new TimeoutStopwatch(progress.began);
   const beginStage = (): void => {

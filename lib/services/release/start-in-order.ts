@@ -2,14 +2,8 @@ import type { ServiceNeed } from '../compose/order/needs.ts';
 import { describeServiceNeeds } from '../compose/order/start-order.ts';
 import type { StartOrder } from '../compose/results.ts';
 import { shortName } from '../docker/service-spec.ts';
-import type { TroubledService } from '../follow/explain-tasks.ts';
-import {
-  type FollowOptions,
-  findServiceTrouble,
-  followStack,
-  type StackOutcome,
-  type StackReading,
-} from '../follow/follow-stack.ts';
+import { findServiceTrouble, type TroubledService } from '../follow/explain-tasks.ts';
+import { type FollowOptions, followStack, type StackOutcome, type StackReading } from '../follow/follow-stack.ts';
 import type { FollowedService } from '../follow/progress.ts';
 import type { Dialogue } from '../model/dialogue.ts';
 import type { PlannedStack } from '../model/planned.ts';

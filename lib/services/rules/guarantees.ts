@@ -66,6 +66,7 @@ import { checkHealthProgram } from './start/check-program.ts';
 import { diskDefaults } from './start/disk-defaults.ts';
 import { earlyChecks } from './start/early-checks.ts';
 import { ownNameInHealthCheck } from './start/own-host-name.ts';
+import { startMargin } from './start/start-margin.ts';
 import type { PlanStage, ResultStep, RuleStep, StepSchedule } from './steps.ts';
 import { checkStorage } from './storage/check-storage.ts';
 import { checkReturnedDisks, keepServedDisks } from './storage/returned-disks.ts';
@@ -135,6 +136,7 @@ const TASK_DEFAULTS: readonly (StepSchedule & { readonly setting: ServiceDefault
 export const RULE_STEPS: readonly RuleStep[] = [
   ...TRANSLATING_STEPS,
   ...TASK_DEFAULTS.map(({ setting }) => ({ adjust: keepDefault(setting) })),
+  { adjust: keepDefault(startMargin) },
   { check: keepHostNameAfterRename, commands: DEPLOY, stages: UNTIL_APPROVED }, // Safety 34
   { adjust: judgeNewDisks, stages: UNTIL_APPROVED }, // Safety 32: a new disk starts as the plan says
   // Only the built image shows whether a `VOLUME` has code.
@@ -166,9 +168,11 @@ export const RULE_STEPS: readonly RuleStep[] = [
   { check: suggestSharing, commands: DEPLOY },
   { check: warnOfHiddenFiles },
 
-  // No later step changes a service's tasks. So the last steps can choose how Swarm replaces the tasks
+  // No later step makes Swarm replace a service's tasks. So the last steps can choose how Swarm replaces the tasks
   // (`update_config`), and check whether Swarm can run them.
   { adjust: addWhenDue(safeUpdates) },
+  // A rollback adds no margin, because Swarm would then replace the old tasks that still serve.
+  { adjust: addWhenDue(startMargin), commands: ['deploy', 'secrets', 'restart'] },
   { adjust: addWhenDue(derivedBalancerCheck), commands: DEPLOY },
   { check: announcePause },
   { check: noteInheritedCheck, commands: DEPLOY },

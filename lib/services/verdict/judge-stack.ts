@@ -15,7 +15,13 @@ import type { DeployOutcome } from '../model/outcome.ts';
 import { hasServed, listWrittenServiceChanges, type StackPlan } from '../model/stack-plan.ts';
 import type { DeployContext } from '../model/tools.ts';
 import type { ReleasedChange } from '../release/release.ts';
-import { hasCheck, healthCheckOf, inheritsCheck, LONG_START_PERIOD, staysUp } from '../swarm/specs/check-settings.ts';
+import {
+  hasCheck,
+  inheritsCheck,
+  LONG_START_PERIOD,
+  ownStartPeriodOf,
+  staysUp,
+} from '../swarm/specs/check-settings.ts';
 import { hasServerPort } from '../swarm/specs/server-evidence.ts';
 import { describeRunProgress, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
 import { createSiteChecker } from './ask-sites.ts';
@@ -174,7 +180,7 @@ function chooseStartTimeout(plan: StackPlan): Milliseconds {
   const periods = listWrittenServiceChanges(plan).map(({ name, spec = {}, watch }) => {
     if (!staysUp(spec)) return 0;
     if (!hasCheck(spec, plan.evidence?.images.get(name))) return Infinity;
-    const period = healthCheckOf(spec).StartPeriod ?? 0;
+    const period = ownStartPeriodOf(spec);
     return period === LONG_START_PERIOD ? (watch?.startLimit ?? 0) : period / 1e6;
   });
   return Math.max(OUTAGE_MS, ...periods);

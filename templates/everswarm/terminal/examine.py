@@ -15,17 +15,25 @@ def examine(operator: Operator, request: dict[str, Any]) -> None:
     container = ask("GET", f"/containers/{request['container']}/json")
     state = container["State"]
     checks = (state.get("Health") or {}).get("Log") or []
+    settings = container["Config"].get("Healthcheck") or {}
     operator.send("P", {
         "isOutOfMemory": state["OOMKilled"],
         "memoryKills": kills_like_those_of(container["Id"], run_directory=sys.argv[2]),
         "memoryLimit": container["HostConfig"].get("Memory") or None,
-        "healthCommand": (container["Config"].get("Healthcheck") or {}).get("Test") or [],
-        "healthChecks": [{"exitCode": check["ExitCode"], "output": check["Output"]} for check in checks],
+        "healthCommand": settings.get("Test") or [],
+        "healthSettings": {name: value for name, value in settings.items() if name != "Test"},
+        "healthChecks": list(map(describe_check, checks)),
+        "startedAt": state.get("StartedAt", ""),
         "wasUnhealthy": was_unhealthy(container),
         "imageProcessor": processor_of(container["Image"]),
         "machineProcessor": os.uname().machine,
         "listens": list(listening_sockets(state["Pid"])) if state["Running"] else None,
     })
+
+
+def describe_check(check: dict[str, Any]) -> dict[str, Any]:
+    times = {"startedAt": check.get("Start", ""), "endedAt": check.get("End", "")}
+    return {"exitCode": check["ExitCode"], "output": check["Output"], **times}
 
 
 def processor_of(image: str) -> Any:

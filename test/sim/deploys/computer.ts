@@ -13,6 +13,7 @@ import { fakeEc2 } from '../../support/fake-aws.ts';
 import { awsError } from '../aws-error.ts';
 import { answerCommand } from './access/visitors.ts';
 import type { AwsFault, Command } from './command.ts';
+import { describeFailingChecks } from './model/health-checks.ts';
 import { balancerOf } from './model/network.ts';
 import { isLive } from './model/task.ts';
 import { dockerWith, filesOf, REPOSITORY } from './people/laptop.ts';
@@ -28,7 +29,7 @@ const REQUEST_MS = 1_000;
 const never = () => new Promise<never>(() => {});
 
 function isWrite({ action, words }: Request): boolean {
-  return ['begin', 'apply', 'write', 'end'].includes(action) || /^\w+,(rm|create)/.test(String(words));
+  return ['begin', 'apply', 'write', 'end'].includes(action) || /^\w+,(rm|create|rollback)/.test(String(words));
 }
 
 /** The computer on which one command runs. All that the command does to the world passes here, so faults strike here. */
@@ -151,7 +152,8 @@ export class Computer {
   /** A program opens its port when it is ready. */
   readonly #examine: ContainerRunner['examine'] = async ({ container }) => {
     const task = this.#world.swarm.working().find((one) => one.container?.id === container);
-    return containerFacts({ listens: task?.phase === 'running' ? [{ address: '0.0.0.0', port: 80 }] : [] });
+    const listens = task?.phase === 'running' ? [{ address: '0.0.0.0', port: 80 }] : [];
+    return containerFacts({ listens, ...(task && describeFailingChecks(task, this.#clock.now())) });
   };
 
   readonly #runOnce: ContainerRunner['runOnce'] = (step, streams, onWait) =>

@@ -4,10 +4,12 @@ import type { ServiceSpec } from '../../docker/service-spec.ts';
 import {
   EARLY_CHECK_INTERVAL,
   hasCheck,
+  hasStartMargin,
   healthCheckOf,
   healthSettingOf,
   healthTestOf,
   LONG_START_PERIOD,
+  ownStartPeriodOf,
   staysUp,
   withAskedStart,
   withStart,
@@ -56,7 +58,7 @@ export const earlyChecks: ServiceDefault = {
   keep({ name, spec, current }, { evidence }) {
     if (healthCheckOf(current).StartInterval !== EARLY_CHECK_INTERVAL || healthCheckOf(spec).StartInterval) return spec;
     const image = evidence.images.get(name);
-    const period = healthCheckOf(current).StartPeriod ?? 0;
+    const period = ownStartPeriodOf(current);
     const isSame = image
       ? calculateStartPeriod(spec, image) === period
       : healthSettingOf(spec, image, 'StartPeriod') <= period;
@@ -70,6 +72,8 @@ function addEarlyChecks(service: PlannedService, context: RuleContext): RuleResu
   if (!staysUp(spec)) return {};
   const { asked, image } = predictTaskChange(service, context);
   const specWithOwnStart = servesDisk(spec) ? spec : withAskedStart(spec, asked);
+  // A restart or a rollback starts from a spec that has been deployed, whose start period is final.
+  if (hasStartMargin(specWithOwnStart)) return { spec: specWithOwnStart };
   // An image that was not inspected may declare a longer start period for its health check, which must not be
   // overridden.
   const isKnown = image !== undefined || Boolean(healthCheckOf(specWithOwnStart).StartPeriod);

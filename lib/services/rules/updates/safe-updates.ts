@@ -19,16 +19,22 @@ import type { PlannedService, RuleContext, RuleResult, ServiceCheck } from '../r
  * database. Each update takes at least this long, because `deploy` waits for the result.
  */
 export const UPDATE_MONITOR_NS = 15_000_000_000;
+/**
+ * The pause between the updates of two replicas, in nanoseconds. Swarm can take a task that exits with 0 for healthy
+ * (decision 129). During the pause it notices that exit, and rolls back before it stops a second old task.
+ */
+const REPLICA_DELAY_NS = 2_000_000_000;
 /** A restart delay of at least this many nanoseconds means that the service repeats a task, as cron would. */
 const REPEATING_DELAY = 60_000_000_000;
 
 const ORDER = ['UpdateConfig', 'Order'] as const;
 const ON_FAILURE = ['UpdateConfig', 'FailureAction'] as const;
 const MONITOR_PATH = ['UpdateConfig', 'Monitor'] as const;
+const DELAY = ['UpdateConfig', 'Delay'] as const;
 const ROLLBACK_ORDER = ['RollbackConfig', 'Order'] as const;
 
 type Setting = readonly [
-  path: typeof ORDER | typeof ON_FAILURE | typeof MONITOR_PATH | typeof ROLLBACK_ORDER,
+  path: typeof ORDER | typeof ON_FAILURE | typeof MONITOR_PATH | typeof DELAY | typeof ROLLBACK_ORDER,
   value: string | number,
 ];
 /** All settings that `safeUpdates` may add to a service. */
@@ -36,6 +42,7 @@ const DEFAULTS: readonly Setting[] = [
   [ORDER, 'start-first'],
   [ON_FAILURE, 'rollback'],
   [MONITOR_PATH, UPDATE_MONITOR_NS],
+  [DELAY, REPLICA_DELAY_NS],
   [ROLLBACK_ORDER, 'start-first'],
 ];
 
@@ -67,8 +74,11 @@ function addSafeUpdates(service: PlannedService, context: RuleContext): RuleResu
   const withFailureAction = withDefaults(withOrder, getsRollback(service, context) ? [[ON_FAILURE, 'rollback']] : []);
   const startsFirst = withFailureAction.UpdateConfig?.Order === 'start-first';
   const rollsBack = withFailureAction.UpdateConfig?.FailureAction === 'rollback';
+  // Swarm also pauses after the last replica, so a delay would only slow down a service with one replica.
+  const hasSeveralTasks = (replicasOf(spec) ?? Infinity) > 1;
   const safe = withDefaults(withFailureAction, [
     ...(rollsBack ? [[MONITOR_PATH, UPDATE_MONITOR_NS] as const] : []),
+    ...(rollsBack && startsFirst && hasSeveralTasks ? [[DELAY, REPLICA_DELAY_NS] as const] : []),
     ...(rollsBack && startsFirst ? [[ROLLBACK_ORDER, 'start-first'] as const] : []),
   ]);
   const lines = [

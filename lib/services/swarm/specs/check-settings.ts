@@ -13,6 +13,11 @@ export const LONG_START_PERIOD = 30 * 60 * 1e9;
  * programs are known to tolerate. People rarely write this value, so it also shows that `deploy` has set it.
  */
 export const EARLY_CHECK_INTERVAL = 4e9;
+/**
+ * The margin that `deploy` adds to a start period, in nanoseconds (`rules/start/start-margin.ts`). It is two minutes and
+ * one nanosecond. Nobody writes such a time, so that nanosecond shows that a start period includes the margin.
+ */
+export const START_MARGIN = 120e9 + 1;
 /** Docker's defaults for a health check. Source: https://docs.docker.com/reference/dockerfile/#healthcheck */
 const DOCKER_DEFAULTS = { Interval: 30e9, Retries: 3, StartPeriod: 0, StartInterval: 0 };
 
@@ -45,6 +50,16 @@ export function healthSettingOf(
   name: keyof typeof DOCKER_DEFAULTS,
 ): number {
   return healthCheckOf(spec)[name] || image?.check?.[name] || DOCKER_DEFAULTS[name];
+}
+
+export function hasStartMargin(spec: ServiceSpec | undefined): boolean {
+  const period = healthCheckOf(spec).StartPeriod ?? 0;
+  return period >= START_MARGIN && (period - START_MARGIN) % 1e6 === 0;
+}
+
+/** Returns the start period in a service's spec without the margin that `deploy` may have added, in nanoseconds. */
+export function ownStartPeriodOf(spec: ServiceSpec | undefined): number {
+  return (healthCheckOf(spec).StartPeriod ?? 0) - (hasStartMargin(spec) ? START_MARGIN : 0);
 }
 
 type Time = Healthcheck['StartPeriod'];

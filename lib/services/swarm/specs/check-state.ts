@@ -8,6 +8,7 @@ import {
   healthSettingOf,
   healthTestOf,
   LONG_START_PERIOD,
+  ownStartPeriodOf,
 } from './check-settings.ts';
 
 /** What a service's spec says about its health check. */
@@ -35,7 +36,7 @@ export function describeHealthCheck(spec: ServiceSpec): CheckState | undefined {
   // An estimate of the health check interval that the image defines, which the service's spec doesn't show. When
   // `deploy` gives a health check a short start interval, it also sets a start period that is at least as long as the
   // check's interval. So that start period serves as the estimate.
-  const imageInterval = isEarly && StartPeriod !== LONG_START_PERIOD ? StartPeriod : undefined;
+  const imageInterval = isEarly && StartPeriod !== LONG_START_PERIOD ? ownStartPeriodOf(spec) : undefined;
   const sharesSocket = mountsOf(spec).some(({ Source, Target }) => Source && SOCKETS.test(Target ?? ''));
   return {
     interval: (Interval || imageInterval || healthSettingOf(spec, undefined, 'Interval')) / 1e6,

@@ -14,6 +14,7 @@ import {
   withNamedNetworks,
   withoutDigest,
 } from '../../docker/spec-parts.ts';
+import { CHECK, hasStartMargin, ownStartPeriodOf } from './check-settings.ts';
 import { listMountedFileChanges, splitFiles } from './compare-files.ts';
 import { listScheduleChanges } from './job-template.ts';
 import { lockPortOf, withoutLock } from './lock-port.ts';
@@ -96,16 +97,29 @@ export function compareSpecs(
     (path) => !isDeepStrictEqual(old.get(path), fresh.get(path)),
   );
   if (changed.includes(FORCE_UPDATE.join('.'))) differences.push({ kind: 'tasks', what: 'tasks', to: 'start again' });
+  const marginPaths = differsByStartMargin(before, after) ? START_PATHS : [];
   const isShown = (path: string): boolean =>
-    COMPARED_SEPARATELY.has(path) || (oldMode !== newMode && path.startsWith('Mode.'));
+    COMPARED_SEPARATELY.has(path) || marginPaths.includes(path) || (oldMode !== newMode && path.startsWith('Mode.'));
   for (const path of changed.filter((one) => !isShown(one))) {
     const what = nameComposeField(path);
     if (!differences.some((one) => one.what === what)) differences.push({ kind: classifyField(path), what });
   }
+  // The margin in the start period comes with a service's first update. Nobody has edited the health check, so the
+  // margin is listed as a difference only if nothing else changes.
+  if (differences.length === 0 && marginPaths.length > 0) return [{ kind: 'other', what: 'healthcheck' }];
   // A service with a disk publishes a host port that keeps a second task off the disk. That port comes and goes with
   // the disk, so it is listed as a difference only if nothing else changes.
   const isOnlyLock = differences.length === 0 && lockPortOf(before) !== lockPortOf(after);
   return isOnlyLock ? [{ kind: 'other', what: 'the port that guards its disk' }] : differences;
+}
+
+const START_PATHS = ['StartPeriod', 'StartInterval'].map((field) => [...CHECK, field].join('.'));
+
+/** Whether only one spec has the margin in its start period, and the other spec sets no other start period. */
+function differsByStartMargin(a: ServiceSpec, b: ServiceSpec): boolean {
+  const [withMargin, other] = hasStartMargin(a) ? [a, b] : [b, a];
+  if (!hasStartMargin(withMargin) || hasStartMargin(other)) return false;
+  return [0, ownStartPeriodOf(withMargin)].includes(ownStartPeriodOf(other));
 }
 
 function nameComposeField(path: string): string {

@@ -2,8 +2,12 @@ import * as z from 'zod';
 import { SECOND } from '../../../base/time.ts';
 import { MEMORY_KILLS } from '../../../cluster/resources/findings.ts';
 import type { Operator } from '../../../operate/operator.ts';
+import { HEALTHCHECK } from '../../docker/service-spec.ts';
 import { openTerminal } from './open-terminal.ts';
 import { parseTerminalRefusal } from './streams.ts';
+
+/** A time in RFC 3339, by the clock of the container's machine. */
+const TIME = z.string().optional();
 
 const FACTS = z.object({
   /** True if the kernel killed a process of the container for lack of memory. */
@@ -18,7 +22,11 @@ const FACTS = z.object({
   /** The command of the container's health check, which may contain a password. */
   healthCommand: z.array(z.string()),
   /** The results of the last five health checks, oldest first. */
-  healthChecks: z.array(z.object({ exitCode: z.number(), output: z.string() })),
+  healthChecks: z.array(z.object({ exitCode: z.number(), output: z.string(), startedAt: TIME, endedAt: TIME })),
+  /** The times and retries of the container's health check, including those that only its image sets. */
+  healthSettings: HEALTHCHECK.optional(),
+  /** When the container started. */
+  startedAt: TIME,
   /** True if so many checks have failed in a row that Docker stops the container. */
   wasUnhealthy: z.boolean(),
   /** The processor of the image as Docker names it, such as `amd64`. */

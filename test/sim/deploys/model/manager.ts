@@ -206,7 +206,9 @@ export class Manager {
     if (group === 'config' && verb === 'create') this.#configs.add(first);
     if (group === 'config' && verb === 'rm') this.#configs.delete(first);
     if (group === 'stack' && verb === 'rm') this.releases.remove(first);
-    for (const { id, name, stack } of this.#swarm.servicesOf(null)) {
+    for (const service of this.#swarm.servicesOf(null)) {
+      const { id, name, stack } = service;
+      if (verb === 'rollback' && names.includes(id)) this.#swarm.rollBack(service);
       if (verb === 'rm' && names.includes(group === 'stack' ? stack : id)) this.#swarm.remove(name);
     }
     return { exitCode: 0, stdout: '', stderr: '' };

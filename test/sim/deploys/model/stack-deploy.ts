@@ -32,6 +32,12 @@ const GIGABYTES = z
   .string()
   .regex(/^\d+G$/)
   .transform((text) => Number.parseInt(text, 10) * 2 ** 30);
+/** Seconds or minutes, as nanoseconds. */
+const DURATION = z
+  .string()
+  .regex(/^\d+[sm]$/)
+  .transform((text) => Number.parseInt(text, 10) * (text.endsWith('m') ? 60e9 : 1e9))
+  .optional();
 const VOLUME = z.strictObject({ name: z.string().optional(), external: z.boolean().optional(), labels: PAIRS });
 
 /** Strict, so that the model never ignores what the product sends. */
@@ -44,7 +50,7 @@ const FILE = z.strictObject({
       hostname: z.string().optional(),
       command: z.array(z.string()).optional(),
       environment: PAIRS,
-      healthcheck: z.strictObject({ test: z.array(z.string()) }).optional(),
+      healthcheck: z.strictObject({ test: z.array(z.string()), interval: DURATION, start_period: DURATION }).optional(),
       ports: z.tuple([z.string().regex(/^\d+$/)]).optional(),
       stop_grace_period: z.literal('10m').optional(),
       /** Docker ignores it. */
@@ -101,7 +107,13 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
           ...(command && { Args: command }),
           ...(hostname !== undefined && { Hostname: hostname }),
           ...(stop_grace_period && { StopGracePeriod: 600e9 }),
-          ...(healthcheck && { Healthcheck: { Test: healthcheck.test } }),
+          ...(healthcheck && {
+            Healthcheck: {
+              Test: healthcheck.test,
+              ...(healthcheck.interval && { Interval: healthcheck.interval }),
+              ...(healthcheck.start_period && { StartPeriod: healthcheck.start_period }),
+            },
+          }),
         },
         ...(deploy.resources && { Resources: { Reservations: { MemoryBytes: deploy.resources.reservations.memory } } }),
         ...(deploy.restart_policy && { RestartPolicy: { Condition: deploy.restart_policy.condition } }),

@@ -96,6 +96,13 @@ export class Swarm extends EventEmitter<{
     return service;
   }
 
+  /** Does what `docker service rollback` does: it swaps the two specs, so a second call returns to the newer one. */
+  rollBack(service: Service): void {
+    this.#giveSpec(service, service.previous ?? service.spec);
+    service.update = { state: 'rollback_started', at: this.now() };
+    this.#reconcile(service);
+  }
+
   remove(name: string): void {
     const service = this.services.get(name);
     if (service === undefined) return;

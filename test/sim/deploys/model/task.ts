@@ -18,6 +18,8 @@ export interface Program {
   phaseAt(age: number): TaskPhase;
   /** The work that a stop would cut now. @default none */
   readonly unfinished?: 'import' | 'migration' | undefined;
+  /** The time that each of its failing health checks takes. @default 0 */
+  readonly checkSeconds?: number;
   /** The time that it needs after SIGTERM. @default 0 */
   readonly stopSeconds?: number;
 }

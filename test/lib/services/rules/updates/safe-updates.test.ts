@@ -48,6 +48,13 @@ describe('the defaults for updates', () => {
     assert.deepEqual(watched.update, { Parallelism: 2, Monitor: 7, FailureAction: 'rollback' });
   });
 
+  it('pause between several replicas that start first, so that Swarm notices a task that has exited', async () => {
+    const delayOf = async (Replicas: number, more = {}) =>
+      at((await change({ ...ADDRESS, Mode: { Replicated: { Replicas } }, ...more })).update, 'Delay');
+    assert.deepEqual([await delayOf(1), await delayOf(2)], [undefined, 2e9]);
+    assert.equal(await delayOf(2, { UpdateConfig: { Delay: 7e9 } }), 7e9);
+  });
+
   it('skip a service whose data outlives its tasks', async () => {
     const mounted = async (mount: Json) => (await change({ ...ADDRESS, 'Container.Mounts': [mount] })).update;
     assert.equal((await change({ ...ADDRESS, ...VOLUME })).update, undefined);
