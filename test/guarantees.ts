@@ -118,4 +118,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   47: { tests: ['ends a connection whose other end has vanished', 'keeps the timers that the app or its sysctls'] },
   48: { tests: ['a variable that had a value', 'a plan that reads other files than the running release'] },
   49: { tests: ['is rolled back before Docker stops its unhealthy task'] },
+  50: { tests: ['the migration of a release that was rolled back', 'gets new code only after the migration'] },
 };

@@ -33,6 +33,7 @@ import { servesDisk } from './rules/start/disk-defaults.ts';
 import { type KeptOrder, serviceNeedsOf } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { type DockerWrite, networkNames } from './swarm/answers.ts';
+import { findStandingRelease, numberReleases } from './swarm/history.ts';
 import { askForPlan, readStoredReleases } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
 import { staysUp } from './swarm/specs/check-settings.ts';
@@ -135,9 +136,10 @@ async function plan(deployment: DeployContext, request: RunningChange) {
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
   const plan = await planRestartsAndScalings(deployment, { ...change, specs }, input);
   const past = await readPast(deployment, plan, { ...input, probe: probeVersion });
-  // A restart or a scaling doesn't change the stack's code, so it is recorded with the Git commit of the previous
-  // release.
-  const { commit, subject } = plan.before.kept[0]?.about ?? {};
+  // A restart or a scaling doesn't change the stack's code, so it is recorded with the Git commit of the current
+  // release. If that release has failed, the commit is unknown, because Swarm may have rolled some services back.
+  const current = findStandingRelease(numberReleases(kept, past.forRelease));
+  const { commit, subject } = (current?.verdict === 'failed' ? undefined : current?.about) ?? {};
   const formerReplicas = Object.fromEntries(specs.map((Spec) => [nameOf({ Spec }), replicasOf(Spec) ?? 0]));
   const content = {
     id: newId(),

@@ -12,8 +12,9 @@ import { type DeployContext, type DeployTools, openDeployment } from './model/to
 import { createDatabaseMover } from './move-data.ts';
 import { createNextRelease } from './plan/next-release.ts';
 import { readPlanInput } from './plan/read-input.ts';
-import { unpackReleaseSource } from './plan/record/content.ts';
+import { unpackAskedSpecs, unpackReleaseSource } from './plan/record/content.ts';
 import { readPast } from './plan/record/past.ts';
+import { isOneOffSpec } from './plan/record/undone.ts';
 import { describeLeftAlone } from './plan/rollback/left-alone.ts';
 import { listTargetServicesWithDisks, readRestoreOffers } from './plan/rollback/offers.ts';
 import { collectReplacedDiskIds, planRestore } from './plan/rollback/plan-restore.ts';
@@ -32,6 +33,7 @@ import { warnOfUnknownVersions } from './plan/rollback/unknown-versions.ts';
 import { readUnservedVolumes } from './plan/rollback/unserved-disks.ts';
 import { listServicesToStop, refuseDuringRestore, warnOfOtherUnfinishedRestore } from './plan/stopped-for-restore.ts';
 import { describeLockHolder } from './release/await-turn.ts';
+import { cancelWaitingMigrations } from './release/cancel-migrations.ts';
 import { type FailureResponse, holdRelease, tellIfUnchanged } from './release/ending/end-command.ts';
 import {
   adviseAfterRollback,
@@ -282,13 +284,18 @@ function findTargetNumber({ release, holder }: Pick<RollbackTarget, 'release' | 
   return release?.number ?? (isUndo ? undefined : holder.about?.replaces);
 }
 
-/** A service that rightly keeps its newer version is recorded with that version, for later rollbacks to this release. */
+/**
+ * A service that rightly keeps its newer version is recorded with that version, for later rollbacks to this release. A
+ * migration is recorded as the target asked for it, because an earlier rollback may have left it on an undone image.
+ */
 function listSpecsToRecord(
-  { stack, services }: RollbackTarget,
+  { stack, services, release }: RollbackTarget,
   { before, leftAlone }: ReturnPlan,
 ): readonly ServiceSpec[] {
   const kept = before.services.filter((one) => leftAlone.get(shortName(nameOf(one), stack))?.isMissed === false);
-  return services.map(({ spec }) => {
+  const oneOffs = unpackAskedSpecs(release).filter(isOneOffSpec);
+  return services.map(({ spec: stored }) => {
+    const spec = oneOffs.find(({ Name }) => Name === stored.Name) ?? stored;
     const present = kept.find(({ Spec }) => Spec.Name === spec.Name);
     return present === undefined ? spec : withNamedNetworks(present.Spec, before.networks);
   });
@@ -348,6 +355,7 @@ async function carryOut(deployment: DeployContext, planned: Planned, times: Wait
     planReturn(deployment, target, { ...given, spared, input: withIntent(given.input, { approved: plan }) });
   const data = shown.data && { ...shown.data, ...listServicesToStop(plan, target, running) };
   await rememberPlan(deployment, plan);
+  await withAnyManager(deployment, () => cancelWaitingMigrations(deployment, plan.before, target));
   const saving = [deployment, plan.dataSaves, given.input.cluster.volumes] as const;
   let unsaved: ReadonlyMap<string, string> = new Map();
   if (data !== undefined && isRestoreDue(data))

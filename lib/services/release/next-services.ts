@@ -1,8 +1,11 @@
 import { findTransitiveDependencies, type ServiceNeed, type ServiceNeeds } from '../compose/order/needs.ts';
+import type { StartOrder } from '../compose/results.ts';
 import { mountsOf, nameOf, type ServiceSpec, shortName } from '../docker/service-spec.ts';
 import { hasServed, listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
 import { listFixedPublishedPorts } from '../plan/order-changes.ts';
 import { staysUp } from '../swarm/specs/check-settings.ts';
+import { isJob } from '../swarm/specs/condition.ts';
+import { isScheduled } from '../swarm/specs/job-template.ts';
 import { runsSameProgram } from '../swarm/specs/same-program.ts';
 import { hasServerPort, runsDatabaseServer } from '../swarm/specs/server-evidence.ts';
 import type { GateVerdict } from './depends-on-conditions.ts';
@@ -120,6 +123,27 @@ export function withRecoveringDatabases(declaredNeeds: ServiceNeeds, plan: Plan)
 }
 
 const RECOVERY = { until: 'started', isRequired: false, restarts: false } as const;
+
+/**
+ * Lets each cron job wait for all migrations, also without `depends_on`. The job's next run would otherwise meet the old
+ * schema with its new code, and keep that code if a migration fails. No service can wait for a job, so no cycle arises.
+ */
+export function withJobsAfterMigrations(order: StartOrder, plan: Plan): StartOrder {
+  const written = listWrittenServiceChanges(plan);
+  const swarmJobs = written.filter(({ spec = {} }) => isJob(spec)).map(({ name }) => name);
+  const migrations = [...new Set([...order.once.keys(), ...swarmJobs])];
+  const needs = new Map(order.needs);
+  for (const { name } of written.filter(({ spec = {} }) => isScheduled(spec))) {
+    const declared = needs.get(name) ?? [];
+    const isDeclared = (migration: string) =>
+      declared.some(({ service, until }) => service === migration && until === 'completed');
+    const added = migrations.filter((one) => !isDeclared(one)).map((service) => ({ service, ...MIGRATION }));
+    needs.set(name, [...declared, ...added]);
+  }
+  return { ...order, needs };
+}
+
+const MIGRATION = { until: 'completed', isRequired: true, restarts: false } as const;
 
 /**
  * Whether a service that the plan removes must go before these changes are written, because they may need its port, its

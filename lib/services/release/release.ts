@@ -32,6 +32,7 @@ import { carryFailureOver } from './ending/describe-failure.ts';
 import { noteDiskOwners } from './give-disk-owners.ts';
 import { findDisksToGrow, growDisks } from './grow-disks.ts';
 import { warnOfKeptFiles } from './kept-files.ts';
+import { withJobsAfterMigrations } from './next-services.ts';
 import { createLockKeepingWatcher } from './restore/restore-data.ts';
 import { runReleaseSteps } from './run-steps.ts';
 import { listMountsAfterPlan } from './setback.ts';
@@ -261,7 +262,7 @@ async function writeInOrder(
     limit: timeout,
     signal: writerOptions.signal,
     waitsForStart: begun.limit > 0,
-    order: planned.bundle.results.order ?? NO_ORDER,
+    order: withJobsAfterMigrations(planned.bundle.results.order ?? NO_ORDER, planned.plan),
     onWritten: (written: readonly StackChange[]) => wakeControllerIfNeeded(operator, { changes: written }, undefined),
   };
   await runReleaseSteps(deployment, writer, options);

@@ -1,4 +1,5 @@
 import { readJobCommand } from '../../../services/commands/jobs/try-job.ts';
+import { checkUndoneMigration } from '../../../services/commands/undone-migration.ts';
 import { withPipedInput } from '../../../services/swarm/terminal/piped-input.ts';
 import type { OperatorStreams } from '../../../services/swarm/terminal/streams.ts';
 import type { CommandDefinition } from '../../command.ts';
@@ -37,6 +38,7 @@ export const run: CommandDefinition = {
     const typed = await readContainerCommand(context, args);
     const { containers, operator } = await context.connect();
     const command = typed.command.length > 0 ? typed : { ...typed, ...(await readJobCommand(operator, typed.service)) };
+    if (typed.command.length > 0) printWarnings(context, await checkUndoneMigration(operator, typed));
     const waiting = (reason: string): void => context.terminal.note(`waiting: ${reason}`);
     const start = (streams: OperatorStreams) => containers.runOnce(command, streams, waiting);
     const warn = (text: string): void => printWarnings(context, [text]);

@@ -233,6 +233,14 @@ describe('a key that is rotated after a rollback', () => {
     assert.deepEqual(team.migrations, ['one', 'harmful', 'one']);
   });
 
+  it('does not run the undone migration after a further release has been rolled back', async () => {
+    using team = await openRolledBackTeam();
+    await team.run(0, 'deploy');
+    await team.run(0, 'rollback shop');
+    await team.run(0, 'deploy --no-build');
+    assert.deepEqual(team.migrations, ['one', 'harmful', 'three', 'one']);
+  });
+
   it('is recorded with the commit whose build runs', async () => {
     using team = await openRolledBackTeam();
     await team.run(0, 'deploy --no-build');

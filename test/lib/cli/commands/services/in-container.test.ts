@@ -3,27 +3,30 @@ import { describe, it } from 'node:test';
 import { OutputClosedError } from '../../../../../lib/cli/terminal/own-streams.ts';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
 import type { ContainerRunner } from '../../../../../lib/services/swarm/terminal/in-container.ts';
-import { createCliWorld } from '../../world.ts';
+import { createServicesWorld } from '../../services-world.ts';
 
 /** The command line with containers in which each command writes `hello` and ends with 7. */
 async function createWorld(containers: Partial<ContainerRunner> = {}) {
   const commands: object[] = [];
-  const it = await createCliWorld(undefined, {
-    containers: {
-      async execute(command, streams) {
-        commands.push(command);
-        await streams.write('output', Buffer.from('hello'));
-        return 7;
+  const it = await createServicesWorld(
+    {},
+    {
+      containers: {
+        async execute(command, streams) {
+          commands.push(command);
+          await streams.write('output', Buffer.from('hello'));
+          return 7;
+        },
+        async runOnce(command, streams, waiting) {
+          commands.push(command);
+          waiting('the task is preparing');
+          await streams.write('output', Buffer.from('hello'));
+          return 7;
+        },
+        ...containers,
       },
-      async runOnce(command, streams, waiting) {
-        commands.push(command);
-        waiting('the task is preparing');
-        await streams.write('output', Buffer.from('hello'));
-        return 7;
-      },
-      ...containers,
     },
-  });
+  );
   return { ...it, commands };
 }
 

@@ -1,0 +1,40 @@
+import { STACK_LABEL } from '../../base/names.ts';
+import { OperateError } from '../../operate/errors.ts';
+import type { Operator } from '../../operate/operator.ts';
+import { containerOf, nameOf } from '../docker/service-spec.ts';
+import { hasUndoneImage, isOneOffSpec } from '../plan/record/undone.ts';
+import { numberReleases } from '../swarm/history.ts';
+import { readStoredReleases, stateRequest } from '../swarm/manager.ts';
+import { type ManagerSession, withSession } from '../swarm/session.ts';
+import { readSpecs } from '../swarm/stack-state.ts';
+import type { ContainerCommand } from '../swarm/terminal/in-container.ts';
+
+/**
+ * Keeps `everswarm run` from repeating the migration of a release that was rolled back. Any other command may use that
+ * release's image, because only that image has the code that reverses its migration.
+ * @returns the warnings to print before the command runs
+ * @throws OperateError `StackRefused`; the errors of `withSession`
+ */
+export async function checkUndoneMigration(operator: Operator, run: ContainerCommand): Promise<readonly string[]> {
+  const read = (session: ManagerSession) => findUndoneSpec(session, run.service);
+  const spec = await withSession(operator, read, { reads: [stateRequest()] });
+  if (spec === undefined) return [];
+  const found = `${spec.Name} still has the image of a release that was rolled back`;
+  const ownCommand = containerOf(spec).Args ?? [];
+  if (withoutShell(run.command) !== withoutShell(ownCommand)) return [`${found}, so this command runs that code`];
+  const remedy = 'To run the migration of the code that is live, name a service that runs this code, such as your app.';
+  throw new OperateError('StackRefused', `${found}, and this command would repeat its migration`, remedy);
+}
+
+async function findUndoneSpec(session: ManagerSession, typed: string) {
+  const services = await readSpecs(session);
+  const service =
+    services.find((one) => nameOf(one) === typed) ??
+    services.find((one) => nameOf(one) === `${one.Spec.Labels?.[STACK_LABEL]}_${typed}`);
+  const stack = service?.Spec.Labels?.[STACK_LABEL];
+  if (service === undefined || stack === undefined || !isOneOffSpec(service.Spec)) return undefined;
+  const { kept } = await readStoredReleases(session, stack, true);
+  return hasUndoneImage(service.Spec, numberReleases(kept)) ? service.Spec : undefined;
+}
+
+const withoutShell = (words: readonly string[]): string => words.join(' ').replace(/^\S*sh -\w*c /, '');
