@@ -178,7 +178,7 @@ describe('a site that needs 90 s to start, and that an election has left unregis
   async function release(cure: 'stop' | 'force' | 'none') {
     const web = addressedService('web', { 'everswarm.host': 'shop.example.com' });
     const first = { id: 'first', container: 'c', createdAt: time(1), electionAt: time(2), isOutdated: false };
-    const spec: ServiceSpec = serviceSpec('web');
+    const spec: ServiceSpec = web.Spec;
     const check = { Test: ['CMD', 'ready'], StartPeriod: 100e9 };
     const writes = [write('w', withValue(spec, [...CONTAINER, 'Healthcheck'], check), serviceSpec('web'))];
     const seconds = (): number => world.clock.monotonic() / 1000;

@@ -15,7 +15,7 @@ import { createShopWorld } from './shop-world.ts';
 async function update(check: Healthcheck | undefined) {
   const services = [addressedService('web', { 'everswarm.host': 'shop.example.com' })];
   const tasks = [task('web', 'running', { isOutdated: false, container: 'c1' })];
-  const spec: ServiceSpec = serviceSpec('web', { image: 'nginx:2' });
+  const spec: ServiceSpec = { ...serviceSpec('web', { image: 'nginx:2' }), Labels: services[0]?.Spec.Labels ?? {} };
   const writes = [write('w', withValue(spec, [...CONTAINER, 'Healthcheck'], check), serviceSpec('web'))];
   const it = await createDeployWorld({
     plan: () => planned(writes, { services, facts: { tasks } }),
