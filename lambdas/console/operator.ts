@@ -3,6 +3,7 @@ import { outwaitThrottling } from '../../lib/aws/calls/outwait-throttling.ts';
 import { createAwsClients } from '../../lib/aws/clients.ts';
 import { systemClock } from '../../lib/base/system-clock.ts';
 import { SECOND } from '../../lib/base/time.ts';
+import { formatDashboardCaller } from '../../lib/operate/dashboard/caller.ts';
 import { createOperator, type Operator } from '../../lib/operate/operator.ts';
 import type { WakeEnvironment } from '../environment.ts';
 
@@ -24,7 +25,7 @@ export function createConsoleOperator(
   });
   return createOperator({
     entry: { cluster, table, reconcileFunction },
-    by: `console, request ${requestId}`,
+    by: formatDashboardCaller(requestId),
     aws: clients,
     askBalancer,
     clock: systemClock,

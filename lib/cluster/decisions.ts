@@ -33,9 +33,11 @@ export const PAUSE = z.object({
   at: time,
 });
 
-/** An operator's request to repeat failed launches at once, for example after a quota was raised. */
+/** An operator's request to check the cluster and repeat failed launches at once, as after a raised quota. */
 export type LaunchRetry = Stored<typeof LAUNCH_RETRY>;
 export const LAUNCH_RETRY = z.object({
+  /** When the person asked. The controller answers each request once, with an event. Older versions omit the time. */
+  at: time.optional(),
   by: z.string(),
   /**
    * The number (generation) of each failed launch to repeat, keyed by its fixed IP address or its group and zone. Later

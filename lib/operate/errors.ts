@@ -64,6 +64,8 @@ export type OperateErrorCode =
   | 'NotOrdered'
   /** The controller is not paused. */
   | 'NotPaused'
+  /** A person has stopped machines, which a resumed controller would terminate. */
+  | 'MachinesStopped'
   | 'NothingToUndo'
   /**
    * The group has no configuration to return to, because its machines were never all healthy with one configuration.

@@ -178,13 +178,14 @@ export async function withdrawOrder(
  * lost, so the controller still postpones the replacement if it is unsafe (Safety 46).
  * @throws OperateError
  */
-export async function replaceNode(operator: Operator, name: string, reason: string): Promise<MachineOrder> {
+export async function replaceNode(operator: Operator, name: string, reason: string): Promise<OrderProposal> {
   const proposal = await proposeReplacement(operator, name);
   if (proposal.outage !== undefined) {
     const remedy = `To accept the outage, run \`everswarm machine replace ${proposal.machine.logicalId}\`.`;
     throw new OperateError('NoMajority', "the only manager can't be replaced without an outage", remedy);
   }
-  return giveOrder(operator, { ...proposal, isUnreviewed: true }, reason);
+  await giveOrder(operator, { ...proposal, isUnreviewed: true }, reason);
+  return proposal;
 }
 
 async function proposeMachineOrder(operator: Operator, name: string, what: MachineOrder['what']) {

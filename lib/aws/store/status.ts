@@ -63,6 +63,8 @@ export const STATUS = z.object({
   known: LAST_KNOWN.optional(),
   /** The problems that the controller has found, for alert mails. @default none, or the status of an older version */
   findings: z.array(STORED_FINDING).optional(),
+  /** The time of the last request for a check that the controller has answered. @default nobody has made one */
+  requestedAt: time.optional(),
   /** Since when the quorum is unknown. @default it is known */
   silentSince: time.optional(),
   /** For how many milliseconds of the current incident (since `notWholeSince`) the quorum was unknown. @default 0 */

@@ -1,8 +1,9 @@
 /** Diagnoses a controller that repairs nothing, because it is paused or doesn't run. */
 
-import { formatAge } from '../../base/text/words.ts';
+import { counted, formatAge } from '../../base/text/words.ts';
 import { MINUTE } from '../../base/time.ts';
-import type { InstanceSeen } from '../seen/observation.ts';
+import { isLive } from '../groups/groups.ts';
+import { isStoppedOnRequest } from '../groups/stopped.ts';
 import type { FindingSource } from './facts.ts';
 import { askToRun, SYMPTOM, toSentence } from './finding.ts';
 import { formatInstanceCommand } from './machine-states.ts';
@@ -16,28 +17,28 @@ export const SILENT_AFTER_MS = 7 * MINUTE;
 
 const NO_REPAIRS = 'Meanwhile, a machine that fails is not repaired.';
 
-/** EC2 gives a reason for each stop that nobody has asked for. */
-function isStoppedOnRequest({ state, ended }: InstanceSeen): boolean {
-  return (state === 'stopping' || state === 'stopped') && ended === undefined;
-}
+export const RESUME_COMMAND = 'everswarm cluster resume';
 
 /** Reports calmly that a person has paused the controller and stopped all managers, for example for the night. */
 export const findStoppedCluster: FindingSource = (facts) => {
   const { name, now, records, managerIds, instances } = facts.cluster;
   const { pause } = records;
-  const stopped = instances.filter((instance) => instance.group !== undefined && isStoppedOnRequest(instance));
+  const stopped = instances.filter(isStoppedOnRequest);
   const names = stopped.map(({ id, logicalId }) => logicalId ?? id);
   const [first] = stopped;
   if (pause === undefined || first === undefined || managerIds.declared.size === 0) return [];
   if (![...managerIds.declared].every((manager) => names.includes(manager))) return [];
   const start = formatInstanceCommand('start-instances', first.zone, stopped);
+  const running = instances.filter((instance) => instance.group !== undefined && isLive(instance));
+  const what = running.length === 0 ? 'The cluster is stopped' : 'All managers of the cluster are stopped';
+  const stillOn = running.length === 0 ? '' : ` EC2 still runs ${counted(running.length, 'other machine')}.`;
   return [
     {
       kind: 'cluster-stopped',
       subject: name,
       severity: 'note',
-      cause: `The cluster is stopped, and ${pause.by} paused it ${formatAge(now - pause.at)} ago (${pause.reason}).`,
-      effect: 'The disks keep their data.',
+      cause: `${what}, and ${pause.by} paused it ${formatAge(now - pause.at)} ago (${pause.reason}).`,
+      effect: `The disks keep their data.${stillOn}`,
       nextStep: {
         by: 'person',
         text: `To start the cluster, run \`${start}\`. Once that is done, run \`everswarm cluster resume\`.`,
@@ -52,9 +53,12 @@ export const findStoppedCluster: FindingSource = (facts) => {
   ];
 };
 
-export const findPause: FindingSource = ({ cluster: { name, now, records } }) => {
+export const findPause: FindingSource = ({ cluster: { name, now, records, instances } }) => {
   const { pause } = records;
   if (pause === undefined) return [];
+  const stopped = instances.filter(isStoppedOnRequest);
+  const [first] = stopped;
+  const start = first && formatInstanceCommand('start-instances', first.zone, stopped);
   return [
     {
       kind: 'controller-paused',
@@ -62,10 +66,10 @@ export const findPause: FindingSource = ({ cluster: { name, now, records } }) =>
       severity: 'warning',
       cause: toSentence(`The controller was paused by ${pause.by} ${formatAge(now - pause.at)} ago: ${pause.reason}`),
       effect: NO_REPAIRS,
-      nextStep: askToRun(
-        'everswarm cluster resume',
-        (command) => `Run ${command}, so that the controller repairs again.`,
-      ),
+      nextStep:
+        start === undefined
+          ? askToRun(RESUME_COMMAND, (command) => `Run ${command}, so that the controller repairs again.`)
+          : { by: 'person', text: `Start the stopped machines with \`${start}\`. Then run \`${RESUME_COMMAND}\`.` },
       symptoms: [SYMPTOM.hold('paused', name)],
     },
   ];

@@ -1,4 +1,5 @@
 import { shortList } from '../../base/text/few.ts';
+import { MINUTE } from '../../base/time.ts';
 import type { Cluster } from '../cluster.ts';
 import { type Group, isLive } from '../groups/groups.ts';
 import { type GroupMember, groupMembers } from '../groups/in-service.ts';
@@ -49,6 +50,12 @@ export function canVote({ health }: DeclaredMachine): boolean {
   if (health?.kind === 'starting') return health.awaits.kind === 'leaderElected';
   return health?.kind === 'healthy' || (health?.kind === 'held' && health.rule === 'no-quorum');
 }
+
+/**
+ * For this long, a missing leader is shown as an election and not as a lost quorum. That is three times as long as an
+ * election, which takes 13 to 19 s (measured).
+ */
+export const MAX_ELECTION_TIME = MINUTE;
 
 /** True if enough managers work for an election. A manager that merely runs in EC2 is not enough. */
 export function mayElectLeader(cluster: Cluster): boolean {

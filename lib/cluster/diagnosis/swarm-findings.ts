@@ -3,6 +3,7 @@
 import { shortList } from '../../base/text/few.ts';
 import { formatAge, momentInWords, SILENCE_ADVICE } from '../../base/text/words.ts';
 import type { Cluster } from '../cluster.ts';
+import { isLive } from '../groups/groups.ts';
 import { isOutageExpected } from '../groups/only-manager.ts';
 import { computeMajority } from '../swarm/swarm-view.ts';
 import {
@@ -19,6 +20,7 @@ import {
   formatInstanceCommand,
   hasLostQuorum,
   listManagers,
+  MAX_ELECTION_TIME,
   mayElectLeader,
 } from './machine-states.ts';
 
@@ -217,27 +219,37 @@ export const findSilentManagers: FindingSource = (facts) => {
   const { cluster } = facts;
   if (cluster.quorum.kind !== 'unknown') return [];
   const managers = listManagers(cluster);
-  const silent = managers.filter(
-    ({ instance }) => instance === undefined || cluster.answerOf(instance.id)?.kind !== 'answered',
-  );
-  const named = silent.length > 0 ? silent : managers;
+  // EC2 proves that a manager without a machine is down, so that manager gets a finding of its own.
+  const running = managers.filter(({ instance }) => instance !== undefined && isLive(instance));
+  const silent = running.filter(({ instance }) => instance && cluster.answerOf(instance.id)?.kind !== 'answered');
+  const common = {
+    kind: 'managers-silent',
+    subject: cluster.name,
+    symptoms: [
+      SYMPTOM.quorum,
+      SYMPTOM.alarm('managers-silent'),
+      ...listHoldSymptoms(facts, ({ rule }) => rule === 'silent' || rule === 'no-quorum'),
+      ...running.map(({ name }) => SYMPTOM.machine(name)),
+    ],
+  } as const;
+  const silentFor = cluster.now - (facts.silentSince ?? cluster.now);
+  const isElectionLikely = running.length < managers.length && silent.length === 0 && silentFor < MAX_ELECTION_TIME;
+  if (isElectionLikely) {
+    const cause = `The other managers, ${joinNames(running)}, are probably electing a leader, which takes up to 20 s.`;
+    const effect = 'Until then, the state of the Swarm is unknown.';
+    return [{ ...common, severity: 'note', cause, effect, nextStep: leaveToController('keeps asking the managers') }];
+  }
+  const named = silent.length > 0 ? silent : running;
   const who =
     named.length === 1 ? `The manager ${joinNames(named)} hasn't` : `The managers ${joinNames(named)} haven't`;
-  const duration = facts.silentSince === undefined ? '' : ` for ${formatAge(cluster.now - facts.silentSince)}`;
+  const duration = facts.silentSince === undefined ? '' : ` for ${formatAge(silentFor)}`;
   return [
     {
-      kind: 'managers-silent',
-      subject: cluster.name,
+      ...common,
       severity: 'error',
       cause: `${who} answered${duration}, so the state of the Swarm is unknown.`,
       effect: 'Your services may well be running, but the controller cannot check or repair them.',
       nextStep: adviseOnHeldRecovery(facts) ?? adviseOnSilence(managers),
-      symptoms: [
-        SYMPTOM.quorum,
-        SYMPTOM.alarm('managers-silent'),
-        ...listHoldSymptoms(facts, ({ rule }) => rule === 'silent' || rule === 'no-quorum'),
-        ...managers.map(({ name }) => SYMPTOM.machine(name)),
-      ],
     },
   ];
 };

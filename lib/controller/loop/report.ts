@@ -11,6 +11,7 @@ import { findFailedAmiHolds } from '../plan/rollout/failed-amis.ts';
 import { findStaleAmiHolds } from '../plan/rollout/refresh-images.ts';
 import { createActionEvents, createDroppedActionEvent, createStatusEvents } from './events/event-log.ts';
 import { noteMachines } from './events/losses.ts';
+import { createRequestedCheckEvents } from './events/requested-check.ts';
 import { noteFailedBoots, withBootCauses } from './failed-boots.ts';
 import { isMaintenanceOnTrack } from './maintenance.ts';
 import { noteFailures } from './note-failures.ts';
@@ -52,6 +53,7 @@ export async function reportPass(
       ...createActionEvents({ ...result, isRoutine: status.whole }, fence, at),
       ...(result.dropped ?? []).map((dropped) => createDroppedActionEvent(dropped, fence, at)),
       ...(knewStatus ? createStatusEvents(before, status, deps.cluster) : []),
+      ...(knewStatus ? createRequestedCheckEvents(result, before, status) : []),
     ];
     // Routine work changes nothing in the status, whose time still shows that the cluster was whole afterwards.
     const didRoutineWork = status.whole && result.performed.length > 0;
@@ -92,6 +94,7 @@ function buildStatusAfterPass(
     ],
     isOnTrack: isMaintenanceOnTrack(result),
     failedBoots,
+    requestedAt: cluster.records.retry?.at,
     slow: side.slow,
     failures: noteFailures(result, at),
   });

@@ -23,7 +23,10 @@ const HEARTBEAT_INTERVAL = 5 * MINUTE;
 
 /** The facts from one round of the repair loop that go into the cluster's status. */
 interface PassFacts
-  extends Pick<ClusterStatus, 'specVersion' | 'fence' | 'at' | 'slow' | 'failures' | 'failedBoots' | 'known'> {
+  extends Pick<
+    ClusterStatus,
+    'specVersion' | 'fence' | 'at' | 'slow' | 'failures' | 'failedBoots' | 'known' | 'requestedAt'
+  > {
   /** What the controller found out about the managers' quorum in this round. @default `notJudged` */
   readonly quorum?: QuorumVerdict['kind'];
   /** The Swarm's nodes that are on no machine of the cluster, or `undefined` if they are unknown in this round. */
@@ -58,7 +61,7 @@ export function buildClusterStatus(
   facts: PassFacts,
 ): ClusterStatus {
   const { specVersion, fence, at, strangers, machines, knowsNetwork, choosesSizes } = facts;
-  const { failing = [], failures = [], failedBoots = [], slow, known } = facts;
+  const { failing = [], failures = [], failedBoots = [], slow, known, requestedAt } = facts;
   const loads = choosesSizes ? (plan.loads ?? before?.loads) : undefined;
   const foreignNodes = noteForeignNodes(before?.strangers, strangers, at);
   const hasNoActions = plan.actions.length === 0 || didOnlyRoutineWork(plan, before, facts);
@@ -86,6 +89,7 @@ export function buildClusterStatus(
     ...(foreignNodes && { strangers: foreignNodes }),
     machines,
     ...(known && { known }),
+    requestedAt,
     ...(!whole && !isOnSchedule && noteSilence(before, facts)),
     ...(slow && { slow }),
     ...(!whole && failures.length > 0 && { failures }),
@@ -266,6 +270,7 @@ function serializeForComparison(status: ClusterStatus): string {
     status.loads,
     status.slow,
     status.silentSince,
+    status.requestedAt,
     status.findings?.map(({ kind, subject, nextStep, symptoms }) => [kind, subject, nextStep.command, symptoms]),
     status.known?.swarm?.voters,
     status.known?.swarm?.fullDisks,

@@ -1,4 +1,5 @@
 import type { EventRecord } from '../../aws/store/events.ts';
+import { shortList } from '../../base/text/few.ts';
 import { describeUnknownWithLastKnown, formatAge } from '../../base/text/words.ts';
 import { SILENT_AFTER_MS } from '../../cluster/diagnosis/controller-findings.ts';
 import { answersInWords, listSilentAddresses } from '../addresses/in-words.ts';
@@ -10,7 +11,7 @@ import type { ClusterOverview, GroupOverview } from '../overview/overview.ts';
 import { describeRequestedStates, isClusterStopped, withoutScheduledChanges } from '../overview/requested-states.ts';
 import { describeGroupSize } from '../overview/size-in-words.ts';
 import { isInTrouble, servicesInWords } from '../services/in-words.ts';
-import { type FindingCard, findingCards } from './finding-cards.ts';
+import { type FindingCard, findingCards, splitAtCommands, type TextPart } from './finding-cards.ts';
 import { buildDashboardHistory, type DashboardHistory } from './history.ts';
 import type { LastReport } from './last-report.ts';
 import {
@@ -34,13 +35,22 @@ import { REASON_FIELD, type Viewer } from './widget-event.ts';
 export interface ButtonNotice {
   readonly tone: DashboardTone;
   readonly text: string;
+  /** When the reported event happened. @default it happened as the button was pressed */
+  readonly at?: number;
+}
+
+interface ShownNotice {
+  readonly tone: DashboardTone;
+  readonly sign: string;
+  readonly when: string | undefined;
+  readonly parts: readonly TextPart[];
 }
 
 /** Everything that the widget shows, as plain text and numbers. The template adds the markup and escapes the text. */
 export interface ConsoleView {
   readonly theme: Viewer['theme'];
   readonly cluster: string;
-  readonly notice: (ButtonNotice & { readonly sign: string }) | undefined;
+  readonly notice: ShownNotice | undefined;
   /** The worst finding, or else a summary such as `All services run`. It comes before the headline about the machines. */
   readonly verdict: (OverviewHeadline & { readonly sign: string }) | undefined;
   readonly headline: ButtonNotice & { readonly sign: string };
@@ -106,7 +116,7 @@ export function buildConsoleView(
   return {
     theme: viewer.theme,
     cluster,
-    notice: notice === undefined ? undefined : { ...notice, sign: SIGNS[notice.tone] },
+    notice: notice && showNotice(notice, viewer),
     verdict: describeVerdict(overview),
     apps: appRows(overview),
     headline: { ...headline, sign: SIGNS[headline.tone] },
@@ -135,6 +145,11 @@ export function buildConsoleView(
       ? `The machines answered ${when}`
       : `Only EC2 was read ${when}, because the machines did not answer in time`,
   };
+}
+
+function showNotice({ tone, text, at }: ButtonNotice, viewer: Viewer): ShownNotice {
+  const when = at === undefined ? undefined : formatViewerTime(at, viewer);
+  return { tone, sign: SIGNS[tone], when, parts: splitAtCommands(text) };
 }
 
 function describeVerdict(overview: ClusterOverview): ConsoleView['verdict'] {
@@ -201,15 +216,28 @@ function chooseVolumesTone(volumes: ClusterOverview['volumes']): DashboardTone {
   return volumes.every(isVolumeReady) ? 'good' : 'busy';
 }
 
-function buildGroupFact(
-  { name, declared, healthy, size, lastKnown }: GroupOverview,
-  now: number,
-): ConsoleView['facts'][number] {
+/** Counts a group's healthy machines. A machine whose state is unknown must not look like an unhealthy machine. */
+function describeGroupHealth({ declared, healthy, machines }: GroupOverview): string {
+  const count = healthy > declared ? `${healthy} healthy, ${declared} declared` : `${healthy} of ${declared} healthy`;
+  const unknown = machines.filter(({ condition }) => condition === 'unknown').length;
+  if (unknown === 0) return count;
+  const starting = machines.filter(({ condition }) => condition === 'starting').length;
+  const missing = machines.flatMap(({ condition, logicalId }) => (condition === 'missing' ? (logicalId ?? []) : []));
+  return [
+    ...(healthy === 0 ? [] : [count]),
+    ...(missing.length === 0 ? [] : [`${shortList(missing)} missing`]),
+    ...(starting === 0 ? [] : [`${starting} starting`]),
+    `${unknown} unknown`,
+  ].join(', ');
+}
+
+function buildGroupFact(group: GroupOverview, now: number): ConsoleView['facts'][number] {
+  const { name, declared, healthy, size, lastKnown } = group;
   if (lastKnown !== undefined) {
     const text = describeUnknownWithLastKnown(`${lastKnown.healthy} of ${declared} healthy`, now - lastKnown.at);
     return { label: name, text, tone: 'unsure' };
   }
-  const text = `${healthy} of ${declared} healthy${size === undefined ? '' : `, ${describeGroupSize(size, now)}`}`;
+  const text = `${describeGroupHealth(group)}${size === undefined ? '' : `, ${describeGroupSize(size, now)}`}`;
   return { label: name, text, tone: healthy >= declared ? 'good' : 'busy' };
 }
 

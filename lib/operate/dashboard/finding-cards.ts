@@ -1,4 +1,5 @@
 import { truncate } from '../../base/text/truncate.ts';
+import { RESUME_COMMAND } from '../../cluster/diagnosis/controller-findings.ts';
 import { type ClusterFinding, describeCause } from '../../cluster/diagnosis/finding.ts';
 import { chooseFindingTone, type OverviewHeadline, sortWorstFirst } from '../overview/headline.ts';
 
@@ -13,7 +14,7 @@ export interface FindingCard {
   readonly nextStep: readonly TextPart[];
 }
 
-interface TextPart {
+export interface TextPart {
   readonly text: string;
   readonly isCode: boolean;
 }
@@ -29,11 +30,13 @@ const MAX_CARDS = 4;
  */
 const MAX_CAUSE_LENGTH = 600;
 
+const PRESS_RESUME = 'Press Resume, so that the controller repairs again.';
+
 /**
  * Splits advice into prose and commands, so that the dashboard can show the commands as code. The advice has its
  * commands in backticks.
  */
-function splitAtCommands(text: string): readonly TextPart[] {
+export function splitAtCommands(text: string): readonly TextPart[] {
   return text.split('`').map((part, index) => ({ text: part, isCode: index % 2 === 1 }));
 }
 
@@ -47,6 +50,6 @@ export function findingCards(findings: readonly ClusterFinding[]): readonly Find
     tone: chooseFindingTone(finding),
     cause: truncate(describeCause(finding), MAX_CAUSE_LENGTH),
     effect: finding.effect,
-    nextStep: splitAtCommands(finding.nextStep.text),
+    nextStep: splitAtCommands(finding.nextStep.command === RESUME_COMMAND ? PRESS_RESUME : finding.nextStep.text),
   }));
 }

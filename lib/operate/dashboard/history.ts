@@ -4,6 +4,7 @@ import type { EventRecord } from '../../aws/store/events.ts';
 import type { HeldNoted } from '../../aws/store/status.ts';
 import { counted } from '../../base/text/words.ts';
 import { MINUTE } from '../../base/time.ts';
+import { isRequestedCheck } from '../../controller/loop/events/requested-check.ts';
 import { type FoldedEvent, foldEvents, formatCountedTitle } from '../events/fold-events.ts';
 import {
   isControllerError,
@@ -89,11 +90,13 @@ export function buildDashboardHistory(
 
 /**
  * Whether the dashboard's history omits this event because it tells the viewer nothing. That holds for a person's
- * request to run the controller, which changes nothing, and for further reports of an outage that has its line.
- * It also holds for the controller's switch to a new AMI, if the
- * event for the resulting version of `swarm.yaml` reports the same switch.
+ * request to run the controller, for all but the newest answer to such a request, and for further reports of an outage
+ * that has its line. It also holds for the controller's switch to a new AMI, if the event for the resulting version of
+ * `swarm.yaml` reports the same switch.
  */
-function isNoise({ kind, name, subject, at }: EventRecord, events: readonly EventRecord[]): boolean {
+function isNoise(event: EventRecord, events: readonly EventRecord[]): boolean {
+  const { kind, name, subject, at } = event;
+  if (isRequestedCheck(event)) return event !== events.find(isRequestedCheck);
   if (name === 'reconcile' || repeatsOutage({ name })) return true;
   const isSameRefresh = (other: EventRecord) =>
     other.kind === 'spec' && other.name === name && other.subject === subject && Math.abs(other.at - at) < MINUTE;
@@ -134,6 +137,13 @@ function foldPastObstacles(events: readonly EventRecord[], { held }: CurrentStat
   });
 }
 
+const HEADINGS: ReadonlyMap<string, string> = new Map([
+  ['spec commit', 'swarm.yaml changed'],
+  ['action pause', 'repairs paused'],
+  ['action resume', 'repairs resumed'],
+  ['woken checked', 'checked on request'],
+]);
+
 /**
  * Formats the heading of a history line, such as `shop 4 (7451f1e)` for a release. A new version of `swarm.yaml` is not
  * called a commit, because Git's commits are shown nearby.
@@ -141,7 +151,7 @@ function foldPastObstacles(events: readonly EventRecord[], { held }: CurrentStat
 function formatHeading(folded: FoldedEvent): string {
   const { kind, name, subject, release } = folded.event ?? {};
   if (release !== undefined) return `${subject} ${release.number}${release.commit ? ` (${release.commit})` : ''}`;
-  return kind === 'spec' && name === 'commit' ? 'swarm.yaml changed' : formatCountedTitle(folded);
+  return HEADINGS.get(`${kind} ${name}`) ?? formatCountedTitle(folded);
 }
 
 function buildList(lines: readonly DashboardLine[], maxLines: number, more: readonly Fold[] = []): HistoryList {

@@ -182,8 +182,9 @@ export function createDashboardLine(
   const shortReason = truncate(why, MAX_REASON_LENGTH);
   const place = describeSlot(subject);
   // The name of the machine, volume or service (`subject`) is omitted if the explanation begins with that name, as most
-  // do, so that the dashboard line doesn't show the name twice.
-  return { tone, sign: SIGNS[tone], when, what, subject: shortReason.startsWith(place) ? '' : place, why: shortReason };
+  // do, or if the action's name ends with it, so that the dashboard line doesn't show the name twice.
+  const isRepeated = shortReason.startsWith(place) || what.endsWith(` ${place}`);
+  return { tone, sign: SIGNS[tone], when, what, subject: isRepeated ? '' : place, why: shortReason };
 }
 
 /** Formats a time as `14:03:09` in the viewer's time zone. */

@@ -60,10 +60,9 @@ const MAX_UNHEALTHY_TILES = 6;
  * Builds the dashboard's column of machines for each availability zone. A column has the groups in the order of the
  * overview, and then the machines that `swarm.yaml` doesn't declare.
  */
-export function zoneColumns(
-  { groups, others, at }: ClusterOverview,
-  buttonContext: DashboardButtonContext,
-): readonly ZoneColumn[] {
+export function zoneColumns(overview: ClusterOverview, buttonContext: DashboardButtonContext): readonly ZoneColumn[] {
+  const { others, at } = overview;
+  const groups = overview.groups.map(withVacancies);
   const all = [...groups.flatMap(({ machines }) => machines), ...others];
   const zones = [...new Set(all.map(zoneOf))].sort();
   const declaredTile = (machine: MachineOverview): MachineTile => ({
@@ -84,6 +83,34 @@ export function zoneColumns(
       blocks: undeclared.length === 0 ? blocks : [...blocks, buildBlock(OTHERS, undeclared, false, undeclaredTile)],
     };
   });
+}
+
+/** Adds the machines that a group lacks, so that a dead worker has a red tile until its successor is launched. */
+function withVacancies(group: GroupOverview): GroupOverview {
+  const { vacancies = [] } = group;
+  const missing = vacancies.map(
+    ({ instanceId, zone }): MachineOverview => ({
+      group: group.name,
+      logicalId: undefined,
+      instanceId,
+      zone,
+      address: undefined,
+      state: undefined,
+      launchedAt: undefined,
+      node: undefined,
+      keptFree: false,
+      upToDate: undefined,
+      volumeId: undefined,
+      condition: 'missing',
+      order: undefined,
+      notes:
+        instanceId === undefined ? [] : [{ kind: 'waiting', text: 'this machine has ended, and has no successor yet' }],
+    }),
+  );
+  const present = group.machines.filter(
+    ({ instanceId }) => !vacancies.some((ended) => ended.instanceId === instanceId),
+  );
+  return { ...group, machines: [...present, ...missing] };
 }
 
 const OTHERS = 'not declared';
@@ -139,7 +166,7 @@ function buildTile(machine: MachineOverview, now: number): MachineTile {
   const { condition, logicalId, instanceId, volumeId, launchedAt, node, upToDate, state } = machine;
   const tone = CONDITION_TONES[condition];
   return {
-    name: logicalId ?? instanceId ?? '',
+    name: logicalId ?? instanceId ?? 'no machine',
     tone,
     sign: SIGNS[tone],
     condition,

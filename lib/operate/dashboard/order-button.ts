@@ -41,7 +41,9 @@ export function orderButtons({ cluster, mode, endpoint }: DashboardButtonContext
   const reconcile = button(
     'reconcile',
     'Reconcile now',
-    `Let the controller check and repair the cluster ${cluster} now, instead of within the next minute?`,
+    mode === 'paused'
+      ? `The controller of cluster ${cluster} is paused, so it will repair nothing until you resume it. Only check?`
+      : `Let the controller check and repair the cluster ${cluster} now, instead of within the next minute?`,
   );
   const pause = button(
     'pause',
@@ -61,16 +63,18 @@ export function replaceButton(
   { mode, endpoint }: DashboardButtonContext,
 ): OrderButton | undefined {
   const { instanceId, logicalId, group, condition, order } = machine;
-  if (instanceId === undefined || condition === 'leaving' || order !== undefined) return undefined;
+  const isGone = instanceId === undefined || condition === 'missing' || condition === 'leaving';
+  if (isGone || order !== undefined) return undefined;
   // A machine whose state is unknown gets no Replace button, because a missing answer is no reason to replace a machine
   // (Safety 42).
   if (condition === 'unknown') return undefined;
   if (mode === 'removing' || mode === 'recovering') return undefined;
   const what = logicalId === undefined ? `${instanceId} of ${group}` : `the machine of ${logicalId}, ${instanceId}`;
   const successor = logicalId === undefined ? 'a new machine' : 'a new machine with the same address and volume';
+  const delay = mode === 'paused' ? ' The controller is paused, so nothing will happen until you resume it.' : '';
   return {
     label: 'Replace',
-    confirmation: `Replace ${what}? The controller drains it and launches ${successor} as soon as that is safe.`,
+    confirmation: `Replace ${what}? The controller drains it and launches ${successor} as soon as that is safe.${delay}`,
     endpoint,
     parameters: formatHtmlSafeJson({ order: 'replace', instanceId }),
     primary: false,

@@ -47,7 +47,7 @@ export interface MachineOverview {
    * - `starting`: the machine needs only time.
    * - `leaving`: the machine is being drained or terminated.
    * - `missing`: no machine has this fixed IP address (logical ID).
-   * - `unknown`: the machine was not asked, its answer is missing, or a new leader has not heard from it yet.
+   * - `unknown`: the machine was not asked, its answer is missing, or no leader has heard from it yet.
    */
   readonly condition: 'healthy' | 'starting' | 'leaving' | 'unhealthy' | 'missing' | 'unknown';
   /**
@@ -217,7 +217,9 @@ function judgeByHealth(cluster: Cluster, instance: InstanceSeen, health: Health)
     case 'healthy':
       return { condition: 'healthy' };
     case 'starting': {
-      const condition = cluster.nodesOn(instance.id).some(isUnknownToLeader) ? 'unknown' : 'starting';
+      const awaitsLeader =
+        health.awaits.kind === 'leaderElected' || cluster.nodesOn(instance.id).some(isUnknownToLeader);
+      const condition = awaitsLeader ? 'unknown' : 'starting';
       return {
         condition,
         note: { kind: 'waiting', text: `waiting for ${describeWaitReason(health.awaits, 'this machine')}` },

@@ -25,6 +25,7 @@ import { createMachineReader, type MachineOverview } from './machine-overview.ts
 import { collectPlanNotes, type NoteWithSubject, type PlanNote } from './notes.ts';
 import { describeQuorum, type QuorumOverview } from './quorum-overview.ts';
 import { type SizeOverview, sizeOverview } from './size-overview.ts';
+import { findVacancies, type Vacancy } from './vacancies.ts';
 
 /** The state of a cluster as plain data. `status`, its JSON output and the dashboard all show this. */
 export interface ClusterOverview {
@@ -106,6 +107,8 @@ export interface GroupOverview {
    * at the moment is included.
    */
   readonly machines: readonly MachineOverview[];
+  /** The machines that a group with a `size` lacks. @default none */
+  readonly vacancies?: readonly Vacancy[];
 }
 
 export function buildClusterOverview(situation: ClusterSituation): ClusterOverview {
@@ -119,6 +122,7 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
     const machines = groupMembers(cluster, group).map(({ logicalId, instance }) =>
       readMachine(group, logicalId, instance),
     );
+    const vacancies = findVacancies(situation, group);
     const healthy = machines.filter(({ condition }) => condition === 'healthy').length;
     return {
       name: group.name,
@@ -130,6 +134,7 @@ export function buildClusterOverview(situation: ClusterSituation): ClusterOvervi
       size: sizeOverview(cluster, group),
       notes: [...notes.about([group.name]), ...localDataNotes(cluster, group)],
       machines,
+      ...(vacancies.length > 0 && { vacancies }),
     };
   });
   const shown = new Set(groups.flatMap(({ machines }) => machines.map(({ instanceId }) => instanceId)));

@@ -1,6 +1,10 @@
 import { counted, spellNumber } from '../../base/text/words.ts';
-import { MINUTE } from '../../base/time.ts';
-import { describeMissingVotes, hasLostQuorum, mayElectLeader } from '../../cluster/diagnosis/machine-states.ts';
+import {
+  describeMissingVotes,
+  hasLostQuorum,
+  MAX_ELECTION_TIME,
+  mayElectLeader,
+} from '../../cluster/diagnosis/machine-states.ts';
 import { measureQuorumStrength } from '../../cluster/swarm/strength.ts';
 import type { ClusterSituation } from '../situation.ts';
 
@@ -61,12 +65,6 @@ export function describeQuorum(situation: ClusterSituation): QuorumOverview {
     }
   }
 }
-
-/**
- * For this long, a missing leader is shown as an election and not as a lost quorum. That is three times as long as an
- * election, which takes 13 to 19 s (measured).
- */
-const MAX_ELECTION_TIME = MINUTE;
 
 /** Tells an election from a lost quorum, so that operators don't start a recovery during an election. */
 function describeMissingLeader({ cluster, status }: ClusterSituation): QuorumOverview {

@@ -28,7 +28,7 @@ describe('the dashboard of a deployed cluster, in a browser', { skip: NO_BROWSER
     await deployed?.stop();
   });
 
-  const button = (name: string) => page.locator('.es-top a.btn', { hasText: name });
+  const button = (name: string) => page.locator('.es-top button', { hasText: name });
   const headline = (text: RegExp) => page.locator('.es h2', { hasText: text }).waitFor();
 
   async function press(name: string, answer: 'Yes' | 'Cancel'): Promise<string> {
@@ -64,7 +64,9 @@ describe('the dashboard of a deployed cluster, in a browser', { skip: NO_BROWSER
 
   it('runs a pass of the controller, and logs the event with the id of the request', async () => {
     await press('Reconcile now', 'Yes');
-    await page.locator('.es-notice', { hasText: 'The controller is checking the cluster now.' }).waitFor();
+    await page.locator('.es-notice', { hasText: /\d\d:\d\d:\d\d The controller checked .* found nothing/ }).waitFor();
+    await refresh(page);
+    await page.locator('.es-lines tr', { hasText: /checked on request.*found nothing/ }).waitFor();
     const event = (await deployed.store.events(20)).find(({ name }) => name === 'reconcile');
     const [, request] = /^requested a pass \(by console, request ([0-9a-f-]{36})\)$/.exec(event?.reason ?? '') ?? [];
     assert.ok(request !== undefined, event?.reason);
@@ -74,13 +76,15 @@ describe('the dashboard of a deployed cluster, in a browser', { skip: NO_BROWSER
     assert.equal(await lines.count(), 0, 'the history leaves out the request, because a pass is no repair');
   });
 
-  it('pauses the controller with the given reason, and resumes it', async () => {
+  it('pauses the controller by keyboard with the given reason, and resumes it', async () => {
     await page.locator('.es input[name=reason]').fill('moving <b>the</b> disks');
-    await press('Pause', 'Yes');
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Enter');
+    await page.locator('dialog[open]').getByRole('button', { name: 'Yes' }).click();
     await headline(/Repairs are paused/);
-    assert.match(await textOf(page.locator('.es-finding')), /by console, request .*: moving <b>the<\/b> disks/);
+    assert.match(await textOf(page.locator('.es-finding')), /by a dashboard user .*: moving <b>the<\/b> disks/);
     const line = page.locator('.es-lines tr', { hasText: 'moving <b>the</b> disks (by' });
-    assert.match(await textOf(line.first()), /\(by console, request [0-9a-f-]{36}\)/);
+    assert.match(await textOf(line.first()), /\(by a dashboard user\)/);
     const { records } = await deployed.store.load();
     assert.equal(records.pause?.reason, 'moving <b>the</b> disks');
     await press('Resume', 'Yes');

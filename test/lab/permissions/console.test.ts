@@ -22,7 +22,7 @@ const VIEWER: Viewer = { theme: 'light', utcOffset: 0, timeZone: 'UTC' };
 /** Methods of the store that each function calls. */
 const METHODS = {
   look: ['load', 'status', 'events', 'stackEvents', 'version'],
-  orders: ['load', 'status', 'events', 'stackEvents', 'version', 'log', 'wake', 'setPause', 'setOrder'],
+  orders: ['load', 'status', 'events', 'stackEvents', 'version', 'log', 'wake', 'setPause', 'setOrder', 'setRetry'],
 } as const;
 
 const world = await createDeployedWorld();

@@ -3,9 +3,11 @@ import { test } from 'node:test';
 import { showCluster } from '../../../lambdas/console/show-cluster.ts';
 import { carryOutDashboardOrder } from '../../../lambdas/console-orders/carry-out.ts';
 import { ObservationError } from '../../../lib/aws/calls/observation-error.ts';
+import { formatDashboardCaller } from '../../../lib/operate/dashboard/caller.ts';
 import type { ButtonNotice } from '../../../lib/operate/dashboard/console-view.ts';
 import type { Viewer } from '../../../lib/operate/dashboard/widget-event.ts';
 import type { Operator } from '../../../lib/operate/operator.ts';
+import { setState } from '../../lib/controller/plan/worlds.ts';
 import { createOperateWorld } from '../../lib/operate/world.ts';
 import { instanceId } from '../../support/cluster.ts';
 import { awsError } from '../../support/fake-aws.ts';
@@ -68,13 +70,70 @@ test('the widget explains a cluster without a spec, and throws errors that the v
   await assert.rejects(show(broken), { name: 'AuthFailure' });
 });
 
-test('Reconcile now wakes the controller, and the event log names the request', async () => {
-  const { operator, lastEvent, wakes, calls } = await createOperateWorld();
-  const notice = await carryOutDashboardOrder({ ...operator, by: 'console, request 4711' }, { order: 'reconcile' });
-  assert.equal(notice.tone, 'good');
+test('Reconcile now wakes the controller, and says where the result appears if the controller is slow', async () => {
+  const { operator, lastEvent, wakes, calls, clock } = await createOperateWorld();
+  const notice = carryOutDashboardOrder({ ...operator, by: 'console, request 4711' }, { order: 'reconcile' });
+  await clock.advance(20_000);
+  assert.match((await notice).text, /is checking the cluster now\. Refresh the page to see the result/);
   assert.equal(await lastEvent(), 'woken reconcile demo: requested a pass (by console, request 4711)');
   assert.equal(await wakes(), 1);
   assert.deepEqual(calls, ['InvokeCommand']);
+});
+
+test('Reconcile now shows when the controller ran and what it found, also after a refresh', async () => {
+  const { operator, store, clock } = await createOperateWorld();
+  const answer = (reason: string) =>
+    store.log([{ at: clock.now(), kind: 'woken', name: 'checked', subject: 'demo', reason }]);
+  await answer('found work yesterday');
+  await clock.advance(1000);
+  const notice = carryOutDashboardOrder(operator, { order: 'reconcile' });
+  await clock.advance(2000);
+  await answer('found nothing to repair');
+  await clock.advance(2000);
+  assert.match(
+    await show(operator, await notice),
+    /<b>03:04:08<\/b> The controller checked the cluster, and found nothing/,
+  );
+  const refreshed = await show(operator);
+  assert.match(refreshed, /03:04:08.*\n.*checked on request.*found nothing to repair/);
+  assert.doesNotMatch(refreshed, /yesterday/);
+});
+
+test('while the controller is paused, the buttons and their answers say that nothing will happen', async () => {
+  const { operator } = await createOperateWorld();
+  await carryOutDashboardOrder(operator, { order: 'pause', reason: 'the audit' });
+  const page = await show(operator);
+  assert.match(page, /is paused, so it will repair nothing/);
+  assert.match(page, /confirmation="Replace [^"]*is paused, so nothing will happen/);
+  assert.match(page, /Press Resume/);
+  for (const order of [{ order: 'reconcile' }, { order: 'replace', instanceId: instanceId(102) }] as const) {
+    const notice = await carryOutDashboardOrder(operator, order);
+    assert.equal(notice.tone, 'unsure');
+    assert.match(await show(operator, notice), /It does nothing until <code>everswarm cluster resume<\/code>/);
+  }
+});
+
+test('the buttons of an outdated page neither change the reason of a pause nor terminate stopped machines', async () => {
+  const { operator, store, cluster } = await createOperateWorld();
+  await carryOutDashboardOrder(operator, { order: 'pause', reason: 'night' });
+  await carryOutDashboardOrder(operator, { order: 'pause', reason: 'no reason given' });
+  for (const manager of [1, 2, 3]) setState(cluster, instanceId(manager), 'stopped');
+  const notice = await carryOutDashboardOrder(operator, { order: 'resume' });
+  assert.equal((await store.load()).records.pause?.reason, 'night');
+  const page = await show(operator, notice);
+  assert.match(page, /Refused: .*would terminate these stopped machines.*<code>aws ec2 start-instances/);
+  assert.match(page, /All managers of the cluster are stopped.*EC2 still runs 2 other machines/);
+});
+
+test('the page leaves out the IDs of requests, which the event log keeps', async () => {
+  const { operator, lastEvent } = await createOperateWorld();
+  const request = '6f1c2a9e-0b7d-4c55-9a41-3e8d2f7b1c60';
+  await carryOutDashboardOrder(
+    { ...operator, by: formatDashboardCaller(request) },
+    { order: 'pause', reason: 'night' },
+  );
+  assert.ok((await lastEvent()).includes(request));
+  assert.ok(!(await show(operator)).includes(request));
 });
 
 test('the widget has a Resume button after Pause, and a Pause button after Resume', async () => {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { pauseController, resumeController } from '../../../lib/operate/pause.ts';
 import { readSituation } from '../../../lib/operate/situation.ts';
 import { instanceId, terminate, wholeCluster } from '../../support/cluster.ts';
+import { setState } from '../controller/plan/worlds.ts';
 import { createOperateWorld } from './world.ts';
 
 test('a paused controller plans no actions, and says who paused it and why', async () => {
@@ -32,11 +33,58 @@ test('a resumed controller plans actions again, and the log says who had paused 
 
   assert.equal(ended.reason, 'for the audit');
   assert.notDeepEqual((await readSituation(operator, { ask: true })).plan.actions, []);
-  assert.equal(await lastEvent(), 'action resume demo: paused by ana@laptop: for the audit (by bo@desk)');
+  assert.equal(
+    await lastEvent(),
+    'action resume demo: ana@laptop had paused the controller: for the audit (by bo@desk)',
+  );
 });
 
 test('resume is refused if the controller is not paused', async () => {
   const { operator, wakes } = await createOperateWorld();
   await assert.rejects(resumeController(operator), { code: 'NotPaused' });
   assert.equal(await wakes(), 0);
+});
+
+test('a second pause keeps the first reason', async () => {
+  const { operator, store } = await createOperateWorld();
+  await pauseController(operator, 'for the audit');
+  const { pause, wasPaused } = await pauseController({ ...operator, by: 'bo@desk' }, 'no reason given');
+  assert.deepEqual([wasPaused, pause.by, pause.reason], [true, 'ana@laptop', 'for the audit']);
+  assert.equal((await store.load()).records.pause?.reason, 'for the audit');
+});
+
+for (const [role, id] of [
+  ['manager', instanceId(1)],
+  ['worker', instanceId(101)],
+] as const) {
+  test(`resume is refused while a ${role} is stopped, until it is started or the person forces it`, async () => {
+    const { operator, store, cluster } = await createOperateWorld();
+    await pauseController(operator, 'night');
+    setState(cluster, id, 'stopped');
+    await assert.rejects(resumeController(operator), {
+      code: 'MachinesStopped',
+      remedy: new RegExp(`start-instances .*${id}`),
+    });
+    assert.equal((await store.load()).records.pause?.reason, 'night');
+    await resumeController(operator, { isForced: true });
+
+    await pauseController(operator, 'night');
+    setState(cluster, id, 'pending');
+    await resumeController(operator);
+    assert.equal((await store.load()).records.pause, undefined);
+  });
+}
+
+test('resume is refused after a poweroff on the machine, but not after a stop by AWS', async () => {
+  const { operator, cluster } = await createOperateWorld();
+  await pauseController(operator, 'night');
+  const stop = (ended: string) => {
+    cluster.instances = cluster.instances.map((one) =>
+      one.id === instanceId(1) ? { ...one, state: 'stopped', ended } : one,
+    );
+  };
+  stop('Client.InstanceInitiatedShutdown: Instance initiated shutdown');
+  await assert.rejects(resumeController(operator), { code: 'MachinesStopped' });
+  stop('Server.ScheduledStop');
+  assert.equal((await resumeController(operator)).reason, 'night');
 });

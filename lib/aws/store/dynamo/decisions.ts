@@ -122,13 +122,13 @@ export function createDecisionMethods(
     },
 
     async setRetry(retry) {
-      const { by, generations } = item('retry', undefined, retry);
+      const { by, generations, at: requestedAt = null } = item('retry', undefined, retry);
       const command = new UpdateCommand({
         TableName: table.table,
         Key: at(recordKey('retry', undefined)),
-        UpdateExpression: 'SET #by = :by, #generations = :generations',
-        ExpressionAttributeNames: { '#by': 'by', '#generations': 'generations' },
-        ExpressionAttributeValues: { ':by': by, ':generations': generations },
+        UpdateExpression: 'SET #by = :by, #generations = :generations, #at = :at',
+        ExpressionAttributeNames: { '#by': 'by', '#generations': 'generations', '#at': 'at' },
+        ExpressionAttributeValues: { ':by': by, ':generations': generations, ':at': requestedAt },
       });
       await retryRefused(table.clock, recordName('retry', undefined), () => table.client.send(command));
     },

@@ -1,4 +1,5 @@
-import { pauseController, resumeController } from '../../../operate/pause.ts';
+import * as z from 'zod';
+import { describeEarlierPause, pauseController, resumeController } from '../../../operate/pause.ts';
 import { type CommandDefinition, parseOptions } from '../../command.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { confirm } from '../../terminal/confirm.ts';
@@ -17,23 +18,30 @@ export const pause: CommandDefinition = {
     const { reason } = parseOptions(args, REASON);
     const { operator } = await context.connect();
     await confirm(context, `Pause the controller of ${operator.cluster}? It repairs nothing until you resume it.`);
-    const pause = await pauseController(operator, reason);
+    const { pause, wasPaused } = await pauseController(operator, reason);
+    const outcome = wasPaused ? describeEarlierPause(pause) : `Paused the controller of ${operator.cluster}.`;
     print(context, {
       data: { cluster: operator.cluster, pause },
-      lines: () => [`Paused the controller of ${operator.cluster}. Resume it with \`everswarm cluster resume\`.`],
+      lines: () => [`${outcome} Resume it with \`everswarm cluster resume\`.`],
     });
     return EXIT.done;
   },
 };
 
+const RESUME_OPTIONS = z.object({ force: z.boolean().default(false) });
+
 export const resume: CommandDefinition = {
+  detail: ['The command refuses while you have stopped machines, because the controller would terminate them.'],
+  options: [{ flags: '--force', what: 'let the controller terminate and replace stopped machines' }],
   changes: true,
   onOtherVersion: 'warn',
   examples: [{ line: 'cluster resume', what: 'run `everswarm cluster plan` first to see what the controller will do' }],
-  async run(context) {
+  async run(context, args) {
+    const { force } = parseOptions(args, RESUME_OPTIONS);
     const { operator } = await context.connect();
-    await confirm(context, `Resume the controller of ${operator.cluster}?`);
-    const was = await resumeController(operator);
+    const risk = force ? ' It terminates each stopped machine.' : '';
+    await confirm(context, `Resume the controller of ${operator.cluster}?${risk}`);
+    const was = await resumeController(operator, { isForced: force });
     print(context, {
       data: { cluster: operator.cluster, was },
       lines: () => [`Resumed the controller of ${operator.cluster}. ${was.by} had paused it: ${was.reason}.`],

@@ -2,6 +2,7 @@ import { compareText } from '../../../base/text/text-order.ts';
 import type { Cluster } from '../../../cluster/cluster.ts';
 import { isLive, sortedLogicalIdsOf } from '../../../cluster/groups/groups.ts';
 import { isBeingRemoved, isInService } from '../../../cluster/groups/in-service.ts';
+import { isStoppedOnRequest } from '../../../cluster/groups/stopped.ts';
 import type { LostMachine, MachinesNoted } from '../../../cluster/machine.ts';
 import type { InstanceSeen } from '../../../cluster/seen/observation.ts';
 
@@ -14,7 +15,11 @@ export function noteMachines(cluster: Cluster, before: MachinesNoted = { inServi
     .filter((instance) => !isBeingRemoved(cluster, instance));
   const working = cluster.machines.filter((machine) => isInService(cluster, machine)).map(({ instance }) => instance);
   const inService = new Set([...previouslyInService.filter(isLive), ...working].map(({ id }) => id));
-  const lost = previouslyInService.filter((instance) => !isLive(instance)).flatMap(toLostMachine);
+  // People pause the controller in order to stop machines, so such a stop is no loss.
+  const isIntended = (instance: InstanceSeen) => cluster.records.pause !== undefined && isStoppedOnRequest(instance);
+  const lost = previouslyInService
+    .filter((instance) => !isLive(instance) && !isIntended(instance))
+    .flatMap(toLostMachine);
   return {
     inService: [...inService].sort(compareText),
     lost: selectStillMissing(cluster, [...before.lost, ...lost], working),

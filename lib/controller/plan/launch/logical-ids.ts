@@ -184,6 +184,6 @@ function planLaunch(cluster: Cluster, draft: Draft, { logicalId, group, networkI
   const reason =
     outcome.kind === 'unseen'
       ? `EC2 still does not list ${outcome.missing.join(', ')}, launched for ${logicalId}`
-      : `the outcome of launch ${generation} for ${logicalId} is unknown`;
+      : `a launch for ${logicalId} has begun, and EC2's answer is not stored yet`;
   draft.act({ ...launch, generation, replay: true, failures, order, reason });
 }

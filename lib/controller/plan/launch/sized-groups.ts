@@ -109,7 +109,7 @@ function repeatLaunch(draft: Draft, { sized: { group }, subnet, slot, record }: 
     version: group.version,
     failures: record.failures,
     order: { kind: 'subnet', zone: subnet.zone, subnetId: subnet.id, count: record.count },
-    reason: `the outcome of launch ${record.generation} for ${group.name} in ${subnet.zone} is unknown`,
+    reason: `a launch for ${group.name} in ${subnet.zone} has begun, and EC2's answer is not stored yet`,
   });
 }
 

@@ -11,7 +11,7 @@ interface Sample<K extends RecordKind> {
 
 const ROTATION = { at: 8, generations: { '10.42.0.10': 2 } };
 const PAUSE = { by: 'ada', reason: 'to look at it', at: 5 };
-const RETRY = { by: 'ada', generations: { 'workers/us-east-1a': 9 } };
+const RETRY = { at: 1, by: 'ada', generations: { 'workers/us-east-1a': 9 } };
 const ORDER = { instanceId: 'i-1', what: 'drain', by: 'ada', reason: 'noise', at: 9 } as const;
 const OUTAGE = {
   logicalId: '10.42.0.10',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { LIMITS } from '../../../../lib/cluster/limits.ts';
+import { isRequestedCheck } from '../../../../lib/controller/loop/events/requested-check.ts';
 import { type ReconcileDependencies, reconcile } from '../../../../lib/controller/loop/reconcile.ts';
 import { instanceId, MINUTE, NOW, nodesOf, planInput, probeAll, terminate } from '../../../support/cluster.ts';
 import { createMemoryStore } from '../../../support/memory-store.ts';
@@ -20,6 +21,25 @@ describe('a convergence', () => {
       events.map((event) => event.kind),
       ['whole'],
     );
+  });
+
+  it("answers a person's request once, with what it has found, also if that is nothing", async () => {
+    const { start, settle, store, cluster, clock } = await stage();
+    const answers = async () => (await store.events(50)).filter(isRequestedCheck).map(({ reason }) => reason);
+    const request = () => store.setRetry({ by: 'ana', generations: {}, at: clock.now() });
+    await settle(start());
+    await clock.advance(MINUTE);
+    await request();
+    const requestedAt = clock.now();
+    for (const _ of [1, 2]) await settle(start());
+    assert.deepEqual(await answers(), ['found nothing to repair, because every machine is healthy']);
+    assert.ok(((await store.status())?.at ?? 0) >= requestedAt);
+
+    await clock.advance(MINUTE);
+    terminate(cluster, instanceId(1));
+    await request();
+    await settle(start(25_000));
+    assert.match((await answers())[0] ?? '', /^found work to do: 10\.42\.0\.10 has no machine/);
   });
 
   it('records a stranger once, and still calls the cluster whole', async () => {

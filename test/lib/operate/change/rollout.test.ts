@@ -114,5 +114,5 @@ test('reconcile repeats failed launches at once', async () => {
   const world = await createOperateWorld(cluster);
   assert.deepEqual((await reconcileNow(world.operator)).retried, [slot]);
   const { retry } = (await world.store.load()).records;
-  assert.deepEqual(retry, { by: 'ana@laptop', generations: { [slot]: 9 } });
+  assert.deepEqual(retry, { at: world.clock.now(), by: 'ana@laptop', generations: { [slot]: 9 } });
 });

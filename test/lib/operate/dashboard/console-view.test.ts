@@ -8,13 +8,16 @@ import { buildClusterOverview } from '../../../../lib/operate/overview/overview.
 import { addressed } from '../../../support/balancer.ts';
 import {
   addWorker,
+  answered,
   changeGroup,
   instanceId,
+  instanceOf,
   MANAGER_IPS,
   MINUTE,
   NOW,
   nodesOf,
   probeAll,
+  probeOf,
   terminate,
   wholeCluster,
   ZONES,
@@ -145,6 +148,40 @@ describe('the widget of a cluster that is not whole', () => {
       ],
     );
     assert.notEqual(view.headline.tone, 'good');
+  });
+
+  test('gives a dead worker a red tile in its zone, also while the controller is paused', async () => {
+    const cluster = wholeCluster();
+    const { status } = reportOf(cluster);
+    const machines = { inService: [instanceId(101)], lost: [] };
+    terminate(cluster, instanceId(101));
+    const { view } = await drawn(cluster, {
+      status: { ...status, machines },
+      pause: { by: 'ana', reason: 'audit', at: NOW },
+    });
+    const tiles = view.zones[0]?.blocks.find(({ group }) => group === 'workers')?.tiles ?? [];
+    assert.deepEqual(
+      tiles.map(({ name, tone, condition, replace }) => [name, tone, condition, replace]),
+      [[instanceId(101), 'bad', 'missing', undefined]],
+    );
+  });
+
+  test('names the dead leader while the others wait for a new one, and calls them unknown', async () => {
+    const cluster = wholeCluster();
+    terminate(cluster, instanceId(1));
+    for (const id of [instanceId(2), instanceId(3)]) {
+      cluster.probes?.set(id, answered({ ...probeOf(instanceOf(cluster, id)), nodes: undefined, isEngineLate: true }));
+    }
+    const { view } = await drawn(cluster);
+    assert.equal(view.verdict?.text, 'The machine 10.42.0.10 is down');
+    assert.equal(view.facts.find(({ label }) => label === 'managers')?.text, '10.42.0.10 missing, 2 unknown');
+    assert.doesNotMatch(JSON.stringify(view.findings), /may only be slow/);
+
+    assert.doesNotMatch(JSON.stringify(view.zones), /starting/);
+
+    const status = { ...reportOf(wholeCluster()).status, silentSince: NOW - 2 * MINUTE };
+    const later = await drawn(cluster, { status });
+    assert.match(later.view.findings[0]?.cause ?? '', /^The managers 10\.42\.1\.10.* haven't answered for 2 min/);
   });
 
   test('names the cause of a lost quorum, and gives no second advice for the holds that follow from it', async () => {

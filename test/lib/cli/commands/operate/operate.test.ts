@@ -4,7 +4,7 @@ import { replaceNode } from '../../../../../lib/operate/machine-orders.ts';
 import { instanceOf, probeAll, terminate, wholeCluster } from '../../../../support/cluster.ts';
 import { answered, probeOf } from '../../../../support/cluster-answers.ts';
 import { M1, M2, M3, W1, W2 } from '../../../controller/plan/planned.ts';
-import { down, relist } from '../../../controller/plan/worlds.ts';
+import { down, relist, setState } from '../../../controller/plan/worlds.ts';
 import { createCliWorld, type TestCli } from '../../world.ts';
 
 const ordersOf = async ({ store }: TestCli) => [...((await store.load()).records.orders?.values() ?? [])];
@@ -82,6 +82,9 @@ describe('a pause', () => {
     await it.run('pause', '-y', '-r', 'disk exchange');
     assert.equal((await it.store.load()).records.pause?.reason, 'disk exchange');
     assert.equal(await it.lastEvent(), 'action pause demo: disk exchange (by ana@laptop)');
+    const second = await it.run('pause', '-y');
+    assert.equal(second.exit, 0);
+    assert.match(second.out.join(' '), /already paused by ana@laptop, and keeps that reason: disk exchange/);
     const replaced = await it.run('replace', M2, '-y');
     assert.match(replaced.notes[0] ?? '', /^warning: ana@laptop paused the controller: disk exchange\. /);
     const scaled = await it.run('cluster', 'scale', 'workers=3', '-y');
@@ -89,6 +92,18 @@ describe('a pause', () => {
     assert.match((await it.run('resume', '-y')).out[0] ?? '', /^Resumed .*\. ana@laptop had paused it: disk exchange/);
     const again = await it.run('resume', '-y');
     assert.deepEqual([again.exit, again.notes[0]], [1, 'error: the controller of demo is not paused']);
+  });
+});
+
+describe('cluster resume', () => {
+  it('terminates a stopped machine only with --force', async () => {
+    const it = await createCliWorld();
+    await it.run('pause', '-y');
+    setState(it.cluster, M1, 'stopped');
+    const refused = await it.run('resume', '-y');
+    assert.equal(refused.exit, 1);
+    assert.match(refused.notes.join(' '), /would terminate these stopped machines: 10\.42\.0\.10/);
+    assert.equal((await it.run('resume', '-y', '--force')).exit, 0);
   });
 });
 

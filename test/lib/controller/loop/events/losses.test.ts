@@ -13,6 +13,7 @@ import {
   terminate,
   wholeCluster,
 } from '../../../../support/cluster.ts';
+import { setState } from '../../plan/worlds.ts';
 
 const note = (cluster: TestCluster, before?: MachinesNoted) => noteMachines(new Cluster(planInput(cluster)), before);
 const lostIn = ({ lost }: MachinesNoted) => lost.map(({ instanceId: id }) => id);
@@ -39,6 +40,16 @@ describe('a machine that ended', () => {
     cluster.records.operations.set(instanceId(1), operation);
     const inService = before.inService.filter((id) => id !== instanceId(101));
     assert.deepEqual(lostIn(note(cluster, { ...before, inService })), []);
+  });
+
+  it('is not lost if a person has stopped it during a pause', () => {
+    const cluster = wholeCluster();
+    const before = note(cluster);
+    setState(cluster, instanceId(1), 'stopped');
+    assert.deepEqual(lostIn(note(cluster, before)), [instanceId(1)]);
+    cluster.records.pause = { by: 'ana', reason: 'night', at: NOW };
+    terminate(cluster, instanceId(101));
+    assert.deepEqual(lostIn(note(cluster, before)), [instanceId(101)]);
   });
 
   it('is not lost if the whole cluster is being removed', () => {
