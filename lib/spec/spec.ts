@@ -305,6 +305,8 @@ export interface Deployment {
    * that gets each volume. The other machines get new volumes.
    */
   readonly adoptedVolumes?: Readonly<Record<string, string>> | undefined;
+  /** The account's own parameters for AMIs that the controller may read. `undefined` means none. */
+  readonly amiParameters?: readonly string[] | undefined;
   /** Name of the log group for the containers' logs; `undefined` if the machines may not or can't reach it. */
   readonly logGroup?: string | undefined;
   /** The age in hours at which the Swarm's join tokens are rotated. `undefined` means 24 hours. */

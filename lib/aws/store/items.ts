@@ -37,6 +37,7 @@ const DEPLOYMENT = {
   tokenRotationHours: count.optional(),
   volumes: z.record(z.string(), z.string()).optional(),
   adoptedVolumes: z.record(z.string(), z.string()).optional(),
+  amiParameters: z.array(z.string()).optional(),
   roles: z.record(z.string(), z.string()).optional(),
   buckets: z.record(z.string(), z.string()).optional(),
   resource: z.string().optional(),

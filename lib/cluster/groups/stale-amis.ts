@@ -5,7 +5,7 @@
 
 import { formatAge } from '../../base/text/words.ts';
 import { DAY, type Timestamp } from '../../base/time.ts';
-import { type AmiName, namedAmi } from '../../spec/groups/ami.ts';
+import { linux61Parameter } from '../../spec/groups/ami.ts';
 import { architectureOf } from '../../spec/groups/instance-type.ts';
 import type { Cluster } from '../cluster.ts';
 import type { ImageCheck } from '../records.ts';
@@ -51,21 +51,19 @@ export function parameterOf({ spec: { ami } }: Group): string | undefined {
   return ami.source.kind === 'parameter' ? ami.source.name : undefined;
 }
 
-/** The AMIs that the advice suggests. The first fits every group, because it needs the smallest root volume. */
-const SUGGESTED_AMIS: readonly AmiName[] = ['amazon-linux-2023', 'ecs-optimized'];
-
 /**
- * Says how groups get away from a stale AMI. `everswarm machine refresh` would only find the same AMI again. After
- * `everswarm cluster apply`, the controller would lack the right to read the new parameter, and never refresh again.
+ * Suggests an AMI with Linux 6.1, the only kernel line on which Everswarm's forwarding of requests has been tried. Plain
+ * Amazon Linux comes first, because it needs the smallest root volume, and so fits every group.
  */
+function suggestAmi(group: Group): string {
+  const parameter = linux61Parameter(architectureOf(group.spec.instanceType));
+  return parameter === parameterOf(group) ? 'ecs-optimized' : `{ parameter: ${parameter}, docker: install }`;
+}
+
+/** Says how groups get away from a stale AMI. `everswarm machine refresh` would only find the same AMI again. */
 export function adviseAnotherAmi(groups: readonly Group[]): string {
-  const isInUse = (name: AmiName) =>
-    groups.some((group) => {
-      const { source } = namedAmi(name, architectureOf(group.spec.instanceType));
-      return source.kind === 'parameter' && source.name === parameterOf(group);
-    });
-  const suggested = SUGGESTED_AMIS.find((name) => !isInUse(name));
-  const example = suggested === undefined ? '' : `, such as \`ami: ${suggested}\`,`;
+  const [first] = groups;
+  const example = first === undefined ? '' : `, such as \`ami: ${suggestAmi(first)}\`,`;
   const step = `Write another AMI${example} into swarm.yaml, and run \`npx cdk deploy\`.`;
   const only = groups.find(({ spec }) => isOnlyManager(spec));
   if (only === undefined) return step;

@@ -17,6 +17,7 @@ import type { IBucket } from 'aws-cdk-lib/aws-s3';
 import { Construct } from 'constructs';
 import { METRIC } from '../../base/metrics.ts';
 import { findFlavorSecrets } from '../../spec/flavors/secrets-of.ts';
+import { listOwnAmiParameters } from '../../spec/groups/ami.ts';
 import { sendsLogs } from '../../spec/settings/logs.ts';
 import { hasRoles } from '../../spec/settings/roles.ts';
 import type { ClusterSpec, FlavorName } from '../../spec/spec.ts';
@@ -350,7 +351,9 @@ export class SelfHealingSwarm extends Construct implements ec2.IConnectable {
 /** The part of `Deployment` that tells the controller how to set up machines and their volumes. */
 function describeMachineSettings(props: SelfHealingSwarmProps, network: SwarmNetwork, logGroup: ILogGroup) {
   const { volumeKey, ebsKeys = [], adoptVolumes } = props;
+  const amiParameters = listOwnAmiParameters(props.spec);
   return {
+    ...(amiParameters.length > 0 && { amiParameters }),
     ...(volumeKey === undefined ? {} : { volumeKeyArn: volumeKey.keyArn }),
     ...(ebsKeys.length > 0 && { ebsKeys }),
     securityGroupId: network.members.securityGroupId,

@@ -20,6 +20,7 @@ import type { ChangePreview, ChangeRefusal } from '../preview/change-preview.ts'
 import { findLocalDataAtRisk, machinesToDrain } from '../preview/data-warnings.ts';
 import { previewChange } from '../preview/preview.ts';
 import { type ClusterSituation, readSituation } from '../situation.ts';
+import { findAmiParameterRefusals, warnOfAmiParameters } from './ami-parameters.ts';
 
 /**
  * A proposed change of the cluster's configuration (`swarm.yaml`) with a preview of its effects. It is not stored yet.
@@ -94,7 +95,10 @@ export async function proposeLaunchable(
     unchecked = error.message;
   }
   const missing = await findMissingFallbackTypes({ spec, deployment: committed.deployment }, aws);
-  const warnings = missing.map(({ what, remedy }) => `${what}. ${remedy}`);
+  const warnings = [
+    ...missing.map(({ what, remedy }) => `${what}. ${remedy}`),
+    ...warnOfAmiParameters(situation.cluster, spec),
+  ];
   return { ...proposeChange(situation, { spec, images }), unchecked, warnings };
 }
 
@@ -122,7 +126,7 @@ export function proposeChange(
   const changed =
     drained.some(isAutomatic) || !isDeepStrictEqual(storable(after), storable({ spec, images, deployment }));
   const next: CommittedSpec = changed ? { ...before, ...after, confirmed, version: before.version + 1 } : before;
-  const refused = findBootScriptRefusals(before, next);
+  const refused = [...findBootScriptRefusals(before, next), ...findAmiParameterRefusals(situation.cluster, next.spec)];
   // The groups for which the controller could not launch a machine with the proposed configuration. They are computed
   // again, because the change may fix such a group. Newly added groups are left out, because they only lack their launch
   // template, which `cdk deploy` will create.

@@ -1,4 +1,4 @@
-import type { AmiChoice } from '../spec.ts';
+import type { AmiChoice, ClusterSpec } from '../spec.ts';
 import type { Architecture } from './instance-type.ts';
 
 export const AMI_NAMES = ['amazon-linux-2023', 'ecs-optimized', 'debian-12'] as const;
@@ -33,4 +33,25 @@ export function namedAmi(name: AmiName, architecture: Architecture): AmiChoice {
 
 function amiFromParameter(name: string, docker: AmiChoice['docker']): AmiChoice {
   return { source: { kind: 'parameter', name }, docker };
+}
+
+/**
+ * Amazon Linux 2023 that stays on Linux 6.1. The name `amazon-linux-2023` has moved on to Linux 6.18, which lacks the
+ * older modules of iptables, and on which nobody has tried Everswarm's forwarding of requests.
+ */
+export function linux61Parameter(architecture: Architecture): string {
+  return `/aws/service/ami-amazon-linux-latest/al2023-ami-kernel-6.1-${architecture}`;
+}
+
+/** True for AWS's public parameters, all of which the controller may read. */
+export function isPublicParameter(name: string): boolean {
+  return name.startsWith('/aws/service/');
+}
+
+/** Lists the parameters of the user's own account from which the groups get their AMIs. */
+export function listOwnAmiParameters({ groups }: Pick<ClusterSpec, 'groups'>): readonly string[] {
+  const names = Object.values(groups).flatMap(({ ami: { source } }) =>
+    source.kind === 'parameter' ? source.name : [],
+  );
+  return [...new Set(names)].filter((name) => !isPublicParameter(name)).sort();
 }

@@ -54,7 +54,8 @@ it('a statement for all ids of a resource type has a condition, with two excepti
   assert.deepEqual(open.flatMap(({ sid }) => sid).toSorted(), [
     // Data Lifecycle Manager creates snapshots. AWS doesn't document with which tags it does so.
     'CopyTo',
-    // These are AWS's public parameters for images. A later spec can name any of them.
+    // These are AWS's public parameters for images. A later spec can name any of them. The controller reads them too.
+    'FindImages',
     'FindImages',
   ]);
 });

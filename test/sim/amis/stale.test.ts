@@ -3,7 +3,6 @@ import { describe, it } from 'node:test';
 import { publishImage } from '../../../lab/region/ec2/images.ts';
 import { DAY, MINUTE } from '../../../lib/base/time.ts';
 import { commitProposal, proposeSpec } from '../../../lib/operate/change/proposal.ts';
-import { AMI_NAMES, namedAmi } from '../../../lib/spec/groups/ami.ts';
 import { awsError } from '../aws-error.ts';
 import { createSimOperator, Team } from '../bad-days/team.ts';
 import { withGroup } from '../changes.ts';
@@ -85,11 +84,13 @@ describe('an AMI that is no longer updated', () => {
   it('is replaced by the step that the message names', async () => {
     const { world, ec2, work, team, holds } = await oldCluster(3, 0, 700 * DAY);
     await work(4);
-    // Only a deployment of the stack lets the controller read the other AMI's parameter.
-    assert.match((await holds())[0]?.reason ?? '', /into swarm.yaml, and run `npx cdk deploy`\./);
-    const [, name] = /`ami: ([\w-]+)`/.exec((await holds())[0]?.reason ?? '') ?? [];
-    const ami = namedAmi(AMI_NAMES.find((known) => known === name) ?? assert.fail('no AMI is suggested'), 'arm64');
-    const newer = publishImage(ec2, ami.source.kind === 'parameter' ? ami.source.name : '');
+    const [, name] =
+      /`ami: \{ parameter: (\S+-6\.1-arm64), docker: install \}`/.exec((await holds())[0]?.reason ?? '') ?? [];
+    const ami = {
+      source: { kind: 'parameter', name: name ?? assert.fail('no AMI is suggested') },
+      docker: 'install',
+    } as const;
+    const newer = publishImage(ec2, ami.source.name);
     const spec = withGroup(withGroup(world.truth.spec, 'managers', { ami }), 'workers', { ami });
     const operator = createSimOperator(world);
     await team.finish(proposeSpec(operator, spec, { ask: true }).then((change) => commitProposal(operator, change)));

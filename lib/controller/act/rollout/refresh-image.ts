@@ -94,7 +94,7 @@ async function handleFailedLookup(
   if (isUnavailable(cause)) return failed(errorCode(cause), errorMessage(cause), 'soon');
   if (!(error instanceof ImageError) && !isAwsError(error)) throw error;
   // The updates also end if the publisher deletes the parameter, or if the account may not use the newer AMI. And
-  // they end if the controller may not read the parameter, because `cluster apply` has changed `ami`.
+  // they end if the controller may not read the parameter, because a rollout has returned to an earlier `ami`.
   const hasNoSuccessor = error instanceof ImageError && error.code === 'UnusableImage';
   const age = hasNoSuccessor || isUnauthorized(cause) ? await checkAge(pinned, context) : {};
   await recordCheck(group, { problem: errorMessage(error), ...age }, context);

@@ -5,7 +5,7 @@ import { TAG } from '../../../base/names.ts';
 import type { VolumeMark } from '../../../cluster/seen/observation.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { Wildcard } from '../acknowledge.ts';
-import { imageParameterArns } from '../machines/image-parameters.ts';
+import { ownImageParameterArns, publicParametersArn, publicParametersWildcard } from '../machines/image-parameters.ts';
 import { sendEventsStatement } from '../monitoring/swarm-event-rule.ts';
 import type { SwarmNetwork } from '../network/network.ts';
 import { ec2Arn, imageArn, ownProfilesArn } from './arns.ts';
@@ -45,7 +45,7 @@ export function controllerStatements(scope: Construct, props: ControllerPolicyPr
     ...volumeStatements(scope, cluster),
     restoreTagStatement(scope, cluster),
     commandStatement(scope, cluster),
-    ...imageStatements(scope, props.spec),
+    imageStatement(scope, props.spec),
     observeStatement(),
     sendEventsStatement(scope),
     tableStatement(props.tableArn, 'dynamodb:ConditionCheckItem', 'dynamodb:DeleteItem'),
@@ -85,17 +85,17 @@ export function controllerWildcards(scope: Construct, network: SwarmNetwork): Wi
       resource: imageArn(scope, '*'),
       reason: 'Images are pinned when a spec is committed, after this policy was deployed.',
     },
+    publicParametersWildcard(scope),
   ];
 }
 
 /**
- * Lets the controller read the SSM parameters that name the newest AMIs. If `swarm.yaml` changes to other parameters,
- * `cdk deploy` must update this statement first.
+ * Lets the controller read the SSM parameters that name the newest AMIs. That includes all of AWS's public parameters,
+ * because `everswarm cluster apply` can choose another one, for example by a change of the processor.
  */
-function imageStatements(scope: Construct, spec: ClusterSpec): iam.PolicyStatement[] {
-  const resources = imageParameterArns(scope, spec);
-  if (resources.length === 0) return [];
-  return [new iam.PolicyStatement({ sid: 'FindImages', actions: ['ssm:GetParameter'], resources })];
+function imageStatement(scope: Construct, spec: ClusterSpec): iam.PolicyStatement {
+  const resources = [publicParametersArn(scope), ...ownImageParameterArns(scope, spec)];
+  return new iam.PolicyStatement({ sid: 'FindImages', actions: ['ssm:GetParameter'], resources });
 }
 
 /** The controller's read-only actions. They support no resource-level permissions, so only needed ones are listed. */

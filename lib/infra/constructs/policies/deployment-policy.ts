@@ -5,7 +5,7 @@ import { TAG } from '../../../base/names.ts';
 import type { VolumeMark } from '../../../cluster/seen/observation.ts';
 import type { ClusterSpec } from '../../../spec/spec.ts';
 import type { Wildcard } from '../acknowledge.ts';
-import { ownImageParameterArns, publicParametersArn } from '../machines/image-parameters.ts';
+import { ownImageParameterArns, publicParametersArn, publicParametersWildcard } from '../machines/image-parameters.ts';
 import { ec2Arn, ownProfilesArn } from './arns.ts';
 import { machineStatement, passRoleStatement, tableStatement } from './controller-policy.ts';
 
@@ -109,9 +109,6 @@ export function deploymentWildcards(scope: Construct): Wildcard[] {
       resource: ec2Arn(scope, 'volume', '*'),
       reason: "Volume ids aren't known in advance. A condition requires the cluster's tag and the controller's.",
     },
-    {
-      resource: publicParametersArn(scope),
-      reason: "These are AWS's own public parameters. A later spec may use any of them as the source of an image.",
-    },
+    publicParametersWildcard(scope),
   ];
 }

@@ -57,6 +57,7 @@ const PROPERTIES = z.object({
     securityGroupId: z.string().optional(),
     volumes: z.record(z.string(), z.string()).optional(),
     adoptedVolumes: z.record(z.string(), z.string()).optional(),
+    amiParameters: z.array(z.string()).optional(),
     // The name of the containers' log group. Its characters are restricted, because a shell reads it on the machines,
     // and a forged request could contain anything.
     logGroup: z

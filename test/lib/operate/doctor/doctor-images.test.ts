@@ -105,7 +105,7 @@ describe('everswarm doctor, about images,', () => {
         world.images.set('ami-1', { ...world.images.get('ami-1'), DeprecationTime });
       });
       assert.match(workers, STALE);
-      assert.match(workers, /`ami: amazon-linux-2023`, into swarm.yaml, and run `npx cdk deploy`\.$/);
+      assert.match(workers, /kernel-6\.1-arm64, docker: install \}`, into swarm.yaml, and run `npx cdk deploy`\.$/);
       assert.match(managers, /cdk deploy`\. Then run `everswarm machine replace 10\.42\.0\.10`/);
       await says(/^ok/, pinned(DAY), naming('ami-1', 89 * DAY));
     });

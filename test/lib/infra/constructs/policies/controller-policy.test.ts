@@ -168,7 +168,7 @@ test('only actions that read have `*` as their resource', () => {
   }
 });
 
-test('the reconciler can read exactly the parameters that name the images', () => {
+test("the reconciler can read AWS's public parameters, and only those own parameters that name an AMI", () => {
   const workers = 'allocation: { size: 2 }, ami: { parameter: /golden/ami, docker: preinstalled }';
   const spec = declared(`
 cluster: demo
@@ -181,11 +181,13 @@ groups:
   const reading = statementsOf(templateOf({ spec }), 'SwarmControllerReconcileRole').filter(({ actions }) =>
     actions.includes('ssm:GetParameter'),
   );
-  const ecs = 'aws/service/ecs/optimized-ami/amazon-linux-2023/arm64/recommended/image_id';
   assert.deepEqual(
     reading.map(({ resources }) => resources),
-    [[local('ssm', 'parameter/golden/ami'), `arn:\${AWS::Partition}:ssm:\${AWS::Region}::parameter/${ecs}`]],
+    [[`arn:\${AWS::Partition}:ssm:\${AWS::Region}::parameter/aws/service/*`, local('ssm', 'parameter/golden/ami')]],
   );
+  templateOf({ spec }).hasResourceProperties('Custom::EverswarmDeployment', {
+    Deployment: { amiParameters: ['/golden/ami'] },
+  });
 });
 
 test('the controller may check the launch of one manager or of several, and take their snapshots', () => {
