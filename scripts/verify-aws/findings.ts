@@ -51,6 +51,7 @@ export const CHECKS = {
   'command-result': `the result of a short command shows within ${RESULT_SECONDS} s`,
   'new-volume': "a new encrypted volume reads as zeros, or as bytes that don't compress",
   'ipvs-settings': "Docker's settings for IPVS are in force, so a connection to a dead task fails at once",
+  'agent-watchdog': "each machine's watchdog sees a connected SSM agent, and has not restarted it",
   'published-port': 'a published port reaches the tasks on other machines, with the engine of the default image',
   'forced-termination': 'TerminateInstances with Force and SkipOsShutdown ends a machine that hangs in its shutdown',
   'balancer-name': "a service with `everswarm.host=*` answers at the load balancer's own name",

@@ -5,6 +5,7 @@ import type { LoadsSeen } from './loads-seen.ts';
 import type { ServicesSeen } from './services-seen.ts';
 import type { TrialSeen } from './trial-seen.ts';
 import type { DiskLink, FileSystemSeen, VolumeUseSeen } from './volume-use-seen.ts';
+import type { WatchdogReport } from './watchdog.ts';
 
 /** A fact that may be unknown. "Could not find out" does not mean "is gone" (Safety 7). */
 export type Sighting<T> =
@@ -234,6 +235,8 @@ export interface MachineProbe {
   readonly unsentLogs: string | undefined;
   /** Why the machine's monitor can't turn on TCP keepalive for the tasks (Safety 47). @default nothing has failed */
   readonly keepaliveFailure?: string;
+  /** @default the report doesn't say, as that of the document `prove` */
+  readonly watchdog?: WatchdogReport;
   /** The program that gives containers their credentials. @default the machine serves no roles */
   readonly roles?: RolesProbe;
   /** Free bytes of `/var/lib/docker`. */

@@ -8,6 +8,7 @@ import { checkNetwork } from './machines/check-network.ts';
 import { checkStrangers } from './machines/check-strangers.ts';
 import { checkTaggedInstances } from './machines/check-tagged-instances.ts';
 import { checkTokens } from './machines/check-tokens.ts';
+import { checkWatchdogs } from './machines/check-watchdogs.ts';
 import { checkCredentials } from './services/check-credentials.ts';
 import { checkDisks } from './services/check-disks.ts';
 import { checkServiceUrls } from './services/check-ingress.ts';
@@ -37,6 +38,7 @@ export function runChecks(facts: DoctorFacts): readonly CheckResult[] {
     checkServiceUrls,
     checkTaggedInstances,
     checkDockerEngines,
+    checkWatchdogs,
     checkImages,
     checkWorkloads,
     checkDisks,

@@ -33,9 +33,9 @@ export const CHECKS = [
 ] as const;
 /**
  * The name of a check of `doctor`. `credentials` runs only if an IAM role for services is in use, and `secrets` only if
- * `copyTo` copies backups to another Region.
+ * `copyTo` copies backups to another Region. `watchdog` runs only if a machine answers.
  */
-export type CheckName = (typeof CHECKS)[number] | 'credentials' | 'secrets';
+export type CheckName = (typeof CHECKS)[number] | 'credentials' | 'secrets' | 'watchdog';
 
 /** A problem that `everswarm doctor` has found, with what to do about it. */
 export interface Finding {

@@ -26,6 +26,7 @@ import { runningMachines } from '../service/machines.ts';
 import { checkOverlay } from '../service/overlay.ts';
 import { plainServices } from '../service/plain.ts';
 import { readEngineVersion } from '../service/service.ts';
+import { checkWatchdog } from '../service/watchdog.ts';
 import { checkExec, type Executing } from '../sessions/exec.ts';
 import { readPreferences } from '../sessions/preferences.ts';
 import { checkRole, mayReadParameter } from '../sessions/role.ts';
@@ -72,6 +73,8 @@ export async function measure(measuring: Measuring): Promise<void> {
   const useAndHeal = async (): Promise<void> => {
     await checkPlainServices(run);
     await checkProject(project, run);
+    // The first machines are oldest now, so their watchdogs have had the most time to misjudge an agent.
+    await runChecks(run, ['agent-watchdog'], () => checkWatchdog(run, findings));
     await heal(run, FAULTS.leader);
     await heal(run, FAULTS.managers);
     // The home of the volume is a manager.

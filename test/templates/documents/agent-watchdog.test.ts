@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { describe, it } from 'node:test';
 import { documentScript } from '../../../lib/aws/ssm/documents/documents.ts';
+import { parseProbeReport } from '../../../lib/controller/observe/reports/probe-report.ts';
 import type { StubMachine } from '../../lib/aws/machine.ts';
 import { machine } from '../../lib/aws/swarm-machine.ts';
 
@@ -40,12 +41,27 @@ describe('the watchdog of the SSM agent', () => {
     assert.match(await made.read('state/agent-watchdog.py'), /PACKED/);
   });
 
-  it("changes nothing about a probe's answer if it can't be installed", async () => {
+  it("is described in the probe's report, also if it has stopped", async () => {
+    await using made = await bootedMachine();
+    const reported = async () => {
+      const parsed = parseProbeReport((await probe(made)).stdout);
+      return parsed.ok ? parsed.probe.watchdog : assert.fail(parsed.reason);
+    };
+    assert.deepEqual(await reported(), { state: 'starting', restarts: 0 });
+    await made.put('run/agent-watchdog', 'connected 2');
+    assert.deepEqual(await reported(), { state: 'connected', restarts: 2 });
+    await made.stub('systemctl', 'exit 3');
+    assert.deepEqual(await reported(), { state: 'stopped', restarts: 2 });
+    await made.put('run/agent-watchdog', 'garbage');
+    assert.equal(await reported(), undefined);
+  });
+
+  it("is reported as missing if it can't be installed, and the probe still answers", async () => {
     await using made = await bootedMachine();
     await made.stub('mv', 'echo no space left >&2; exit 1');
     const { code, stdout, stderr } = await probe(made);
     assert.deepEqual([code, stderr, await countStarts(made)], [0, '', 0]);
-    assert.match(stdout, /^everswarm-probe 1\n.*\nend\n$/s);
+    assert.match(stdout, /^everswarm-probe 1\n.*\nwatchdog missing 0\n.*\nend\n$/s);
     assert.deepEqual(await readdir(made.paths.state), ['mounted']);
   });
 });

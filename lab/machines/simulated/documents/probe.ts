@@ -41,6 +41,7 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
       : []),
     ...fileSystemField(disk ?? machine.root, text).map((field) => `file-system ${field}`),
     ...fileSystemField(machine.root, text).map((field) => `root-file-system ${field}`),
+    ...(text.includes('watchdog $watchdog') ? ['watchdog connected 0'] : []),
     `mounted ${machine.mounted ? 'yes' : 'no'}`,
     `raft ${disk?.swarm?.raft === undefined || disk.damage === 'raft-deleted' ? 'none' : 'present'}`,
     `raft-age ${raftAge(disk, machine.clockSkew)}`,

@@ -30,7 +30,7 @@ export const doctor: CommandDefinition = {
   detail: [
     'It checks services and their addresses, permissions, the controller, deleted parts of the stack, the quorum, ' +
       'machines, strangers in the Swarm, Docker, clocks and certificates, images, volumes, data without a disk, ' +
-      "the services' credentials, " +
+      "the SSM agents' watchdogs, the services' credentials, " +
       'launches, the key for EBS, rollouts, join tokens, alarms, and who hears of them. ' +
       'It compares the spec in force with a file.',
     'If the cluster has another version of Everswarm, that is an error, and it reports only what `status --no-ask` finds.',

@@ -22,6 +22,7 @@ import {
 } from './report-fields.ts';
 import { parseRolesLine } from './role-line.ts';
 import { parseServicesLine } from './service-lines.ts';
+import { parseWatchdogLine } from './watchdog-line.ts';
 
 /** A probe's parsed report, or the reason why it is invalid. `templates/README.md` describes the report's format. */
 export type ParsedReport =
@@ -58,6 +59,7 @@ const FACTS = [
   'missing',
   'logs',
   'keepalive',
+  'watchdog',
   'roles',
   'free',
   'used',
@@ -116,6 +118,7 @@ function parseProbe(text: string): { probe: MachineProbe; more: PagedList | unde
     missingPackages: printableIfPresent(facts.optional('missing')),
     unsentLogs: printableIfPresent(facts.optional('logs')),
     ...(keepaliveFailure && { keepaliveFailure }),
+    ...parseWatchdogLine(facts.optional('watchdog')),
     ...(roles !== undefined && { roles: parseRolesLine(roles) }),
     freeBytes: fact('free') === 'none' ? undefined : parseWholeNumber('free', fact('free')),
     ...(used !== undefined && { usedBytes: parseWholeNumber('used', used) }),

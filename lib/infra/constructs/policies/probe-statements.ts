@@ -3,7 +3,7 @@ import type { Construct } from 'constructs';
 import { type DocumentKey, TAG } from '../../../base/names.ts';
 import { ec2Arn } from './arns.ts';
 
-/** The SSM documents that only read. Besides, `probe` and `prove` keep the fixed watchdog of the SSM agent running. */
+/** The SSM documents that only read. Besides, `probe` keeps the fixed watchdog of the SSM agent running. */
 export const PROBES: readonly DocumentKey[] = ['probe', 'prove', 'node-list', 'addresses', 'services'];
 
 /**

@@ -55,7 +55,7 @@ export async function runDoctor(cluster: TestCluster, options: Options = {}): Pr
     await gatherFacts(world.operator, { alarms, declared, checkData, seeCertificate, findHost }),
   );
   assert.deepEqual(
-    checked.map(({ check }) => check).filter((check) => check !== 'credentials'),
+    checked.map(({ check }) => check).filter((check) => check !== 'credentials' && check !== 'watchdog'),
     [...CHECKS],
   );
   return checked;

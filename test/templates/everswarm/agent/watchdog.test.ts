@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempDisposable } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
@@ -35,5 +35,13 @@ describe("the watchdog's loop", () => {
   it('restarts the agent only after documents have stopped arriving, even if the cleanup keeps failing', async () => {
     await using folder = await mkdtempDisposable(join(tmpdir(), 'everswarm-watchdog-'));
     assert.deepEqual(await python(PROGRAM, [join(folder.path, 'last-command'), '1200']), [1440, 1680]);
+  });
+
+  it('reports that it has seen no connection, and keeps counting its restarts after its own restart', async () => {
+    await using folder = await mkdtempDisposable(join(tmpdir(), 'everswarm-watchdog-'));
+    const report = join(folder.path, 'agent-watchdog');
+    await writeFile(report, 'connected 3');
+    await python(PROGRAM, [join(folder.path, 'last-command'), '1200']);
+    assert.equal(await readFile(report, 'utf8'), 'unconnected 5');
   });
 });
