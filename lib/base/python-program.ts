@@ -3,6 +3,7 @@
  * Why: docs/decisions/0045-a-document-carries-its-modules.md
  */
 import { gzipSync } from 'fflate/browser';
+import { compactPython } from './text/compact-source.ts';
 
 /** Returns a file of `templates/`, with the line ends of Unix. */
 type ReadTemplate = (name: string) => string;
@@ -16,7 +17,9 @@ const IMPORT = /^ *from (everswarm\.[\w.]+) import /gm;
  * @param entries names in the package, such as `reports.loads`
  */
 export function pythonProgram(entries: readonly string[], read: ReadTemplate): string {
-  const text = [...collectSources(entries, read)].map(([name, source]) => `\n# module ${name}\n${source}`).join('');
+  const text = [...collectSources(entries, read)]
+    .map(([name, source]) => `\n# module ${name}\n${compactPython(source)}\n`)
+    .join('');
   // Use fflate, because a laptop and Lambda must compute the same bytes, and those of `node:zlib` vary by system.
   const packed = gzipSync(Buffer.from(text), { level: 9, mem: 8, mtime: 0 });
   const loader = stripComments(read('loader.py')).trimEnd();

@@ -1,6 +1,6 @@
 /*
- * Shortens our own sources for the user data, of which EC2 accepts only 16 KiB. Never pass a user's text to these
- * functions, because they don't know strings that span several lines.
+ * Shortens our own sources for the user data, of which EC2 accepts only 16 KiB, and for the stack's template. Never
+ * pass a user's text to these functions, because they don't know strings that span several lines.
  */
 
 /** Removes indentation and empty lines. */

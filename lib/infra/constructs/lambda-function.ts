@@ -27,6 +27,12 @@ export interface LambdaFunctionProps {
   readonly memorySize: number;
   readonly environment: Readonly<Record<string, string>>;
   readonly statements: readonly iam.PolicyStatement[];
+  /**
+   * Keeps the statements in a resource of their own. A large policy can't move into its role, because the role would
+   * have both copies during that update, and IAM allows only 10 KB.
+   * @default the statements are part of the role, because a stack may have only 500 resources
+   */
+  readonly hasSeparatePolicy?: boolean;
   /** Each resource with a wildcard in the IAM `statements`, with the reason that is given to cdk-nag for it. */
   readonly wildcards: readonly Wildcard[];
   readonly logRetention: RetentionDays;
@@ -55,9 +61,16 @@ export class LambdaFunction extends Construct {
     });
     this.logGroupName = logGroup.logGroupName;
     // The role doesn't use AWSLambdaBasicExecutionRole, which can write to every log group of the account.
-    this.role = new iam.Role(this, 'Role', { assumedBy: new iam.ServicePrincipal('lambda.amazonaws.com') });
-    logGroup.grantWrite(this.role);
-    for (const statement of props.statements) this.role.addToPrincipalPolicy(statement);
+    const writeLogs = new iam.PolicyStatement({
+      actions: ['logs:CreateLogStream', 'logs:PutLogEvents'],
+      resources: [logGroup.logGroupArn],
+    });
+    const statements = [writeLogs, ...props.statements];
+    this.role = new iam.Role(this, 'Role', {
+      assumedBy: new iam.ServicePrincipal('lambda.amazonaws.com'),
+      ...(!props.hasSeparatePolicy && { inlinePolicies: { function: new iam.PolicyDocument({ statements }) } }),
+    });
+    if (props.hasSeparatePolicy) for (const statement of statements) this.role.addToPrincipalPolicy(statement);
     acknowledgeWildcards(this.role, props.wildcards);
 
     this.function = new CdkFunction(this, 'Function', {

@@ -97,7 +97,8 @@ function buildDocumentContent(cluster: string, facts: DocumentFacts, script: str
         name: 'run',
         inputs: {
           timeoutSeconds: String(facts.executionSeconds),
-          runCommand: script.trimEnd().split('\n'),
+          // One text is shorter than a list of lines, and all documents must fit into CloudFormation's template.
+          runCommand: [script.trimEnd().replace(/^ *# shellcheck .*\n/gm, '')],
         },
       },
     ],

@@ -55,6 +55,7 @@ export class SwarmDeployment extends Construct {
     checkBootScripts(spec);
     const text = serializeSpec(spec);
     this.handler = new LambdaFunction(this, 'Handler', {
+      hasSeparatePolicy: true,
       name: 'deployment',
       description: `Applies the spec of the Swarm "${spec.cluster}", and terminates its machines with the stack`,
       // This is Lambda's maximum, because the function waits until a whole cluster has booted or drained.

@@ -55,6 +55,7 @@ export class Controller extends Construct {
     );
 
     this.reconcile = new LambdaFunction(this, 'Reconcile', {
+      hasSeparatePolicy: true,
       name: 'reconcile',
       description: `Repairs the Swarm "${props.spec.cluster}" and keeps it as its spec declares it`,
       // Work that takes longer than this timeout is continued by the next invocation.

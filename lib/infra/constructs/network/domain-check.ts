@@ -2,7 +2,7 @@ import { Duration, Fn, Stack } from 'aws-cdk-lib';
 import { PolicyStatement } from 'aws-cdk-lib/aws-iam';
 import type { RetentionDays } from 'aws-cdk-lib/aws-logs';
 import { Construct, type IConstruct } from 'constructs';
-import type { SecureIngress } from '../../../spec/settings/ingress.ts';
+import { dnsRecordNames, type SecureIngress } from '../../../spec/settings/ingress.ts';
 import { createCustomResource, stackVariables } from '../custom-resource.ts';
 import { LambdaFunction } from '../lambda-function.ts';
 
@@ -17,6 +17,8 @@ export interface DomainCheckProps {
    * @default the domain gets its own function
    */
   readonly shared?: LambdaFunction | undefined;
+  /** The result of `createZonesCheck`, for a further domain in Route 53. @default the domain gets its own resource */
+  readonly zonesCheck?: IConstruct | undefined;
 }
 
 /**
@@ -28,16 +30,26 @@ export class DomainCheck extends Construct {
   readonly names: string;
   /** The names and wildcards that the certificate covers, as a list. */
   readonly hosts: readonly string[];
-  private readonly resource: IConstruct;
+  /**
+   * The resource that other parts wait for. Waiting for the function and its role too would repeat them in nearly every
+   * resource, and the template's size is limited.
+   */
+  readonly resource: IConstruct;
 
   constructor(scope: Construct, id: string, props: DomainCheckProps) {
     super(scope, id);
-    const { ingress, records, shared } = props;
+    const { ingress, records, shared, zonesCheck } = props;
     const { domain, zone, certificate, www } = ingress;
+    if (zone !== undefined && zonesCheck !== undefined) {
+      this.resource = zonesCheck;
+      this.hosts = [domain, `*.${domain}`];
+      this.names = this.hosts.join(',');
+      return;
+    }
     const handler = shared ?? createDomainCheckFunction(this, props, [ingress]);
     const resource = createCustomResource(this, handler, {
       resourceType: 'Custom::EverswarmDomain',
-      // This timeout allows two full attempts of the function.
+      // This timeout allows two full attempts for one domain.
       serviceTimeout: Duration.minutes(4),
       properties: {
         Domain: domain,
@@ -50,12 +62,28 @@ export class DomainCheck extends Construct {
     this.names = resource.getAttString('Hosts');
     this.hosts = Fn.split(',', this.names);
   }
+}
 
-  /** Makes CloudFormation check the domain before it creates `parts`, so that a refusal leaves nothing to roll back. */
-  runsBefore(parts: readonly IConstruct[]): void {
-    // Naming the function and its role too would repeat them in nearly every resource, and the template's size is limited.
-    for (const part of parts) part.node.addDependency(this.resource);
-  }
+/**
+ * Checks all further domains in Route 53 with one resource, because a stack may have only 500. A domain with its own
+ * certificate needs its own resource, because its answer lists the certificate's names, and an answer has only 4 KB.
+ * @returns `undefined` if none of the domains is in Route 53
+ */
+export function createZonesCheck(
+  scope: Construct,
+  handler: LambdaFunction,
+  domains: readonly SecureIngress[],
+): IConstruct | undefined {
+  const Zones = domains.flatMap(({ domain, zone, apex }) =>
+    zone === undefined ? [] : [{ Domain: domain, Zone: zone, Records: [...dnsRecordNames(domain, apex === true)] }],
+  );
+  if (Zones.length === 0) return undefined;
+  return createCustomResource(new Construct(scope, 'Zones'), handler, {
+    resourceType: 'Custom::EverswarmDomain',
+    // This timeout allows two full attempts of the function.
+    serviceTimeout: Duration.minutes(12),
+    properties: { Zones },
+  });
 }
 
 /** The function that checks these domains. It can read only their zones and certificates. */
@@ -72,7 +100,8 @@ export function createDomainCheckFunction(
   return new LambdaFunction(scope, 'Handler', {
     name: 'domain',
     description: `Checks the domain of the Swarm "${cluster}" before a deployment uses it`,
-    timeout: Duration.minutes(1),
+    // One request may check all of the domains in a row.
+    timeout: Duration.minutes(Math.min(5, domains.length)),
     memorySize: 256,
     environment: stackVariables(scope),
     statements: [

@@ -54,7 +54,7 @@ export class SwarmDomain extends Construct {
       subjectAlternativeNames: [`*.${domain}`],
       validation: acm.CertificateValidation.fromDns(this.zone),
     });
-    this.certificate.node.addDependency(this.check);
+    this.certificate.node.addDependency(this.check.resource);
   }
 
   /** Whether the stack creates the domain's records. */

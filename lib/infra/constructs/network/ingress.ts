@@ -68,6 +68,7 @@ export class SwarmIngress extends Construct {
   readonly domains: readonly SwarmDomain[];
   private readonly props: SwarmIngressProps;
   private readonly isInternal: boolean;
+  private readonly lastCheck: IConstruct | undefined;
 
   constructor(scope: Construct, id: string, props: SwarmIngressProps) {
     super(scope, id);
@@ -101,7 +102,11 @@ export class SwarmIngress extends Construct {
       further.length === 0 ? undefined : new OtherDomains(this, 'Others', { cluster, logRetention, others: further });
     this.domains = [...(first === undefined ? [] : [first]), ...(others?.domains ?? [])];
     this.domain = this.domains[0];
-    first?.check.runsBefore(others?.domains.slice(0, 1).map(({ check }) => check) ?? []);
+    // The checks run one at a time, because Route 53 takes 50 requests at once, and then 10 a second.
+    for (const check of new Set(this.domains.map(({ check: { resource } }) => resource))) {
+      this.checksBefore([check]);
+      this.lastCheck = check;
+    }
     this.checksBefore([clients, this.balancer]);
     const http = this.balancer.addListener('Http', { port: 80, defaultAction: NOT_FOUND });
     this.listener = this.domain === undefined ? http : this.addHttps(this.domain, http, clients);
@@ -121,7 +126,8 @@ export class SwarmIngress extends Construct {
    * The domains are checked in a chain, so it is enough to wait for the last one.
    */
   checksBefore(parts: readonly IConstruct[]): void {
-    this.domains.at(-1)?.check.runsBefore(parts);
+    if (this.lastCheck === undefined) return;
+    for (const part of parts) part.node.addDependency(this.lastCheck);
   }
 
   /**

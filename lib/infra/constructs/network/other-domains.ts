@@ -3,7 +3,7 @@ import { Construct } from 'constructs';
 import type { SecureIngress } from '../../../spec/settings/ingress.ts';
 import { limitParallelResources } from '../few-at-once.ts';
 import { SwarmDomain, type SwarmDomainProps } from './domain.ts';
-import { createDomainCheckFunction } from './domain-check.ts';
+import { createDomainCheckFunction, createZonesCheck } from './domain-check.ts';
 
 export interface OtherDomainsProps extends Pick<SwarmDomainProps, 'cluster' | 'logRetention'> {
   readonly others: readonly SecureIngress[];
@@ -19,11 +19,10 @@ export class OtherDomains extends Construct {
   constructor(scope: Construct, id: string, { others, ...props }: OtherDomainsProps) {
     super(scope, id);
     const shared = createDomainCheckFunction(this, props, others);
-    this.domains = others.map((ingress) => new SwarmDomain(this, ingress.domain, { ...props, ingress, shared }));
-    // The domains are checked one at a time, because Route 53 takes 50 requests at once, and then 10 a second.
-    for (const [index, { check }] of this.domains.entries()) {
-      this.domains[index - 1]?.check.runsBefore([check]);
-    }
+    const zonesCheck = createZonesCheck(this, shared, others);
+    this.domains = others.map(
+      (ingress) => new SwarmDomain(this, ingress.domain, { ...props, ingress, shared, zonesCheck }),
+    );
   }
 
   /**

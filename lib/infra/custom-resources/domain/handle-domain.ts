@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type CloudFormationClient, DescribeStacksCommand } from '@aws-sdk/client-cloudformation';
 import type { ElasticLoadBalancingV2Client } from '@aws-sdk/client-elastic-load-balancing-v2';
 import * as z from 'zod';
@@ -31,6 +32,11 @@ const PROPERTIES = z.object({
 });
 type Properties = z.output<typeof PROPERTIES>;
 
+/** The further domains in Route 53, which share one resource. */
+const ZONES = z.object({ Zones: z.array(PROPERTIES) });
+
+type OwnStack = Awaited<ReturnType<typeof readOwnStack>>;
+
 /**
  * Answers a request for `Custom::EverswarmDomain`. It refuses a domain for which the load balancer would get no certificate
  * or no requests. The attribute `Hosts` has the names that the certificate covers, separated by commas.
@@ -56,22 +62,52 @@ async function serve(request: DeploymentRequest, tools: DomainInvocation): Promi
       const priorities = await redirectPriorities(tools.balancer, redirects.Listener, redirects.Domains);
       return { status: 'SUCCESS', data: { Priorities: priorities.join(',') } };
     }
+    const zones = ZONES.safeParse(request.ResourceProperties).data?.Zones;
+    if (zones !== undefined) {
+      await checkChangedZones(zones, request, tools);
+      return { status: 'SUCCESS', data: {} };
+    }
     const properties = PROPERTIES.safeParse(request.ResourceProperties);
     if (!properties.success) throw invalidProperties(properties.error);
-    const hosts = await checkAndListHosts(properties.data, request.StackId, tools);
+    const hosts = await checkAndListHosts(
+      properties.data,
+      await readOwnStack(tools.cloudformation, request.StackId),
+      tools,
+    );
     return { status: 'SUCCESS', data: { Hosts: hosts.join(',') } };
   } catch (error) {
     return toFailureOutcome(error);
   }
 }
 
+/** Leaves out the domains that the stack serves as they are, so that one lapsed domain can't block every deployment. */
+async function checkChangedZones(
+  zones: readonly Properties[],
+  request: DeploymentRequest,
+  tools: DomainTools,
+): Promise<void> {
+  const stack = await readOwnStack(tools.cloudformation, request.StackId);
+  const previous = ZONES.safeParse(request.OldResourceProperties).data?.Zones;
+  // A new resource has no previous list. It may follow an earlier version's resources, so the stack's records decide.
+  const isUnchanged = (zone: Properties) =>
+    previous?.some((other) => isDeepStrictEqual(other, zone)) ??
+    zone.Records.every((name) => isRecordOfOthers(stack.records.get(name)));
+  for (const zone of zones.filter((candidate) => !isUnchanged(candidate))) {
+    await checkAndListHosts({ ...zone, Place: 'others' }, stack, tools);
+  }
+}
+
+/** Tells by CloudFormation's logical ID whether a DNS record belongs to a domain in `ingress.others`. */
+function isRecordOfOthers(record: string | undefined): boolean {
+  return record?.includes('IngressOthers') === true;
+}
+
 /** Checks a domain, and returns the names that its certificate covers. @throws DeploymentError `UnusableDomain` */
 async function checkAndListHosts(
   { Domain: domain, Zone: zone, Records: records, Certificate: certificate, Needed: needed, Place: place }: Properties,
-  stackId: string,
+  { id: stackId, isRollback, records: stackRecords }: OwnStack,
   tools: DomainTools,
 ): Promise<readonly string[]> {
-  const { isRollback, records: stackRecords } = await readOwnStack(tools.cloudformation, stackId);
   const defaultHosts = [domain, `*.${domain}`];
   try {
     if (certificate !== undefined) return await checkCertificate({ domain, certificate, stackId, needed }, tools);
@@ -96,7 +132,7 @@ async function checkAndListHosts(
  * @param record CloudFormation's logical ID of the domain's record, if the stack has one
  */
 function refuseMove(domain: string, record: string | undefined, place: Properties['Place']): void {
-  if (record === undefined || record.includes('IngressOthers') === (place === 'others')) return;
+  if (record === undefined || isRecordOfOthers(record) === (place === 'others')) return;
   const remedy = place === undefined ? 'it under `others`, which needs no first domain' : 'it as the first domain';
   throw unusableDomainError('domain', domain, "can't move, because it would lose its records", remedy);
 }
@@ -109,11 +145,15 @@ function refuseMove(domain: string, record: string | undefined, place: Propertie
 async function readOwnStack(
   cloudformation: CloudFormationClient,
   id: string,
-): Promise<{ readonly isRollback: boolean; readonly records: ReadonlyMap<string, string> }> {
+): Promise<{ readonly id: string; readonly isRollback: boolean; readonly records: ReadonlyMap<string, string> }> {
   const { Stacks } = await cloudformation.send(new DescribeStacksCommand({ StackName: id }));
   const resources = await readResources({ cloudformation, id });
   const records = resources.flatMap(({ ResourceType, PhysicalResourceId = '', LogicalResourceId = '' }) =>
     ResourceType === 'AWS::Route53::RecordSet' ? [[plainName(PhysicalResourceId), LogicalResourceId] as const] : [],
   );
-  return { isRollback: Stacks?.[0]?.StackStatus?.startsWith('UPDATE_ROLLBACK') === true, records: new Map(records) };
+  return {
+    id,
+    isRollback: Stacks?.[0]?.StackStatus?.startsWith('UPDATE_ROLLBACK') === true,
+    records: new Map(records),
+  };
 }

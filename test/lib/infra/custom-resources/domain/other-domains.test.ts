@@ -26,6 +26,25 @@ describe('the check of a further domain', () => {
     assert.equal(await check({ ...first, Place: 'others' }), 'example.com,*.example.com');
   });
 
+  it('covers each new domain in Route 53 with one request, and leaves out those that the stack serves', async () => {
+    const { check, zone, stack } = await domainStage();
+    const entryFor = (Domain: string) => ({ Domain, Zone: zone, Records: [`*.${Domain}`] });
+    const [good, lapsed] = [entryFor('example.com'), entryFor('example.org')];
+    const REFUSED = /ingress\.others\[example\.org\]\.zone/;
+    assert.equal(await check({ Zones: [good] }), '');
+    assert.match(await check({ Zones: [good, lapsed] }), REFUSED);
+    assert.match(await check({ Zones: [good, lapsed] }, 'Update', { Zones: [good] }), REFUSED);
+    assert.equal(await check({ Zones: [good, lapsed] }, 'Update', { Zones: [lapsed] }), '');
+
+    const common = { ResourceStatus: 'CREATE_COMPLETE', LastUpdatedTimestamp: new Date(0) } as const;
+    const record = { ...common, ResourceType: 'AWS::Route53::RecordSet', PhysicalResourceId: '*.example.org' };
+    stack.resources = [{ ...record, LogicalResourceId: 'SwarmIngressOthersexampleorgNames1' }];
+    assert.equal(await check({ Zones: [good, lapsed] }), '', 'after an upgrade, the resource is new');
+    assert.match(await check({ Zones: [lapsed] }, 'Update', { Zones: [{ ...lapsed, Zone: 'Z1' }] }), REFUSED);
+    stack.resources = [{ ...record, LogicalResourceId: 'SwarmIngressDomainNames1' }];
+    assert.match(await check({ Zones: [lapsed] }), /can't move/);
+  });
+
   it('refuses a certificate that lacks one end of the redirect', async () => {
     const { check, certificateFor } = await domainStage();
     const Needed = ['example.com', 'www.example.com'];

@@ -37,10 +37,14 @@ export async function domainStage(settings: Partial<RegionSettings> = {}) {
   }
 
   /** Sends the request as CloudFormation does. @returns the names of the certificate, or why the domain was refused */
-  async function check(properties: Record<string, unknown>, type: 'Create' | 'Update' | 'Delete' = 'Create') {
+  async function check(
+    properties: Record<string, unknown>,
+    type: 'Create' | 'Update' | 'Delete' = 'Create',
+    previous?: Record<string, unknown>,
+  ) {
     let isAnswered = false;
     const work = handleDomainRequest({
-      event: request(type, properties),
+      event: { ...request(type, properties), ...(previous && { OldResourceProperties: previous }) },
       clock,
       put: async () => {
         isAnswered = true;
