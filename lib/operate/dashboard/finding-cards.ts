@@ -30,7 +30,7 @@ const MAX_CARDS = 4;
  */
 const MAX_CAUSE_LENGTH = 600;
 
-const PRESS_RESUME = 'Press Resume, so that the controller repairs again.';
+const PRESS_RESUME = `Press Resume, or run \`${RESUME_COMMAND}\`, so that the controller repairs again.`;
 
 /**
  * Splits advice into prose and commands, so that the dashboard can show the commands as code. The advice has its

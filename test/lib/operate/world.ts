@@ -159,7 +159,8 @@ function withParameters(committed: CommittedSpec): CommittedSpec {
     const source = { kind: 'parameter', name: '/images/base' } as const;
     return [name, { ...group, ami: { ...group.ami, source } }];
   });
-  return { ...committed, spec: { ...committed.spec, groups: Object.fromEntries(groups) } };
+  const deployment = { amiParameters: ['/images/base'], ...committed.deployment };
+  return { ...committed, deployment, spec: { ...committed.spec, groups: Object.fromEntries(groups) } };
 }
 
 async function fillStore(store: Store, { committed, records }: TestCluster): Promise<void> {

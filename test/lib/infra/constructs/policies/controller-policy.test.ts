@@ -183,7 +183,7 @@ groups:
   );
   assert.deepEqual(
     reading.map(({ resources }) => resources),
-    [[`arn:\${AWS::Partition}:ssm:\${AWS::Region}::parameter/aws/service/*`, local('ssm', 'parameter/golden/ami')]],
+    [[local('ssm', 'parameter/golden/ami'), `arn:\${AWS::Partition}:ssm:\${AWS::Region}::parameter/aws/service/*`]],
   );
   templateOf({ spec }).hasResourceProperties('Custom::EverswarmDeployment', {
     Deployment: { amiParameters: ['/golden/ami'] },
