@@ -18,7 +18,7 @@ const IMPORT = /^ *from (everswarm\.[\w.]+) import /gm;
  */
 export function pythonProgram(entries: readonly string[], read: ReadTemplate): string {
   const text = [...collectSources(entries, read)]
-    .map(([name, source]) => `\n# module ${name}\n${compactPython(source)}\n`)
+    .map(([name, source]) => `\n# module ${name}\n${compactPython(source)}`)
     .join('');
   // Use fflate, because a laptop and Lambda must compute the same bytes, and those of `node:zlib` vary by system.
   const packed = gzipSync(Buffer.from(text), { level: 9, mem: 8, mtime: 0 });

@@ -63,7 +63,7 @@ describe("a document's Python program", () => {
         .update(packedIn(programOf('long')))
         .digest('hex')
         .slice(0, 16),
-      '6636b69e60bbb20c',
+      '345d39360e5c91eb',
     );
     const { dependencies } = JSON.parse(read('../package.json'));
     assert.match(dependencies.fflate, /^\d+\.\d+\.\d+$/, 'a laptop needs the version that the functions have bundled');

@@ -86,10 +86,15 @@ export function createZonesCheck(
   });
 }
 
+interface DomainFunctionProps extends Pick<DomainCheckProps, 'cluster' | 'logRetention'> {
+  /** @default one minute, which is enough for one domain */
+  readonly timeout?: Duration;
+}
+
 /** The function that checks these domains. It can read only their zones and certificates. */
 export function createDomainCheckFunction(
   scope: Construct,
-  { cluster, logRetention }: Pick<DomainCheckProps, 'cluster' | 'logRetention'>,
+  { cluster, logRetention, timeout = Duration.minutes(1) }: DomainFunctionProps,
   domains: readonly SecureIngress[],
 ): LambdaFunction {
   const { stackId, partition } = Stack.of(scope);
@@ -100,8 +105,7 @@ export function createDomainCheckFunction(
   return new LambdaFunction(scope, 'Handler', {
     name: 'domain',
     description: `Checks the domain of the Swarm "${cluster}" before a deployment uses it`,
-    // One request may check all of the domains in a row.
-    timeout: Duration.minutes(Math.min(5, domains.length)),
+    timeout,
     memorySize: 256,
     environment: stackVariables(scope),
     statements: [

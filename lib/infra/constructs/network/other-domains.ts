@@ -1,3 +1,4 @@
+import { Duration } from 'aws-cdk-lib';
 import * as elb from 'aws-cdk-lib/aws-elasticloadbalancingv2';
 import { Construct } from 'constructs';
 import type { SecureIngress } from '../../../spec/settings/ingress.ts';
@@ -18,7 +19,8 @@ export class OtherDomains extends Construct {
 
   constructor(scope: Construct, id: string, { others, ...props }: OtherDomainsProps) {
     super(scope, id);
-    const shared = createDomainCheckFunction(this, props, others);
+    // One request may check all of the domains in a row.
+    const shared = createDomainCheckFunction(this, { ...props, timeout: Duration.minutes(5) }, others);
     const zonesCheck = createZonesCheck(this, shared, others);
     this.domains = others.map(
       (ingress) => new SwarmDomain(this, ingress.domain, { ...props, ingress, shared, zonesCheck }),

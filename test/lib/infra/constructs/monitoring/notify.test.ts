@@ -15,7 +15,7 @@ describe('a stack with `notify`', () => {
   });
 
   it('lets only its function read the secret, and operators ask the function', () => {
-    const policies = ['Policy', 'ManagedPolicy'].flatMap((type) =>
+    const policies = ['Role', 'Policy', 'ManagedPolicy'].flatMap((type) =>
       Object.entries(template.findResources(`AWS::IAM::${type}`)),
     );
     const having = (text: string) => policies.filter(([, one]) => JSON.stringify(one).includes(text)).map(([id]) => id);
