@@ -5,6 +5,7 @@ import type { ListedService } from '../seen/service-list.ts';
 import {
   ALERT_TIMES,
   countOneMoreCheck,
+  hasWorkedForMinutes,
   limitByChecks,
   rateByDuration,
   type ServiceJudgement,
@@ -165,7 +166,8 @@ function judgeSymptom(
   if (before?.toldAt !== undefined) {
     const checks =
       symptom.kind === 'crashes' && hasWorkedSinceLastCheck(service) ? countOneMoreCheck(before) : undefined;
-    return { watched: { ...before, ...symptom, worksSince: undefined, checks }, readiness: 'notReady' };
+    const relapse = hasWorkedForMinutes(before, check.now) && { relapsedAt: check.now };
+    return { watched: { ...before, ...symptom, ...relapse, worksSince: undefined, checks }, readiness: 'notReady' };
   }
 
   // True if the service's earlier problem was a crash loop that ended before the current problem began. That is so if

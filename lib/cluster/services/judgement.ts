@@ -92,6 +92,14 @@ export interface SymptomaticService {
   readonly symptom: ServiceSymptom;
 }
 
+/**
+ * Whether a service that was reported down has since worked for minutes. A failure is then a new outage for the views,
+ * although people get no second message for it.
+ */
+export function hasWorkedForMinutes({ toldAt, worksSince }: WatchedService, now: Timestamp): boolean {
+  return toldAt !== undefined && now - (worksSince ?? now) >= ALERT_TIMES.lasting;
+}
+
 export function rateByDuration(lasted: Milliseconds, needed: Milliseconds): EventReadiness {
   if (lasted >= needed) return 'causesEvent';
   return lasted >= needed - ALERT_TIMES.together ? 'joinsEvent' : 'notReady';

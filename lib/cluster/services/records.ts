@@ -19,6 +19,8 @@ const WATCHED_SERVICE = z.object({
   visit: z.object({ host: z.string(), isRedirected: z.boolean() }).optional(),
   /** When the controller first saw the service fail, or when the crash loop began. */
   since: time,
+  /** When a service that was reported down failed again, after it had worked for minutes. @default it has not */
+  relapsedAt: time.optional(),
   /**
    * How many of the controller's checks have confirmed the service's state, counted up to three. Before the `Service
    * Down` event, these are checks in which it failed. Afterwards, they are checks in which it worked again.

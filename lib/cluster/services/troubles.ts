@@ -4,6 +4,7 @@ import type { PlanInput } from '../input.ts';
 import type { ListedService } from '../seen/service-list.ts';
 import type { TroubleKind } from '../swarm-events.ts';
 import { chooseServiceCommand, type ServiceCause } from './causes.ts';
+import { hasWorkedForMinutes } from './judgement.ts';
 import type { WatchedService } from './records.ts';
 import {
   type AddressFacts,
@@ -22,6 +23,7 @@ export interface ServiceTrouble {
   readonly cause: ServiceCause;
   /** The service's problem as a clause, such as `0 of 2 tasks run`. */
   readonly why: string;
+  /** When the service's last outage began. */
   readonly since: Timestamp;
   /** True if the service works again, but not yet for long enough to count as back. */
   readonly isRecovering: boolean;
@@ -36,11 +38,16 @@ export interface ServiceTrouble {
 export function listServiceTroubles({ records }: Pick<PlanInput, 'records'>): readonly ServiceTrouble[] {
   return (records.watch?.services ?? [])
     .filter(({ toldAt }) => toldAt !== undefined)
-    .map(({ name, kind, cause, why, since, worksSince }) => {
+    .map(({ name, kind, cause, why, since, relapsedAt = since, worksSince }) => {
       const next = chooseServiceCommand({ name, cause });
-      return { name, kind, cause, why, since, isRecovering: worksSince !== undefined, next };
+      return { name, kind, cause, why, since: relapsedAt, isRecovering: worksSince !== undefined, next };
     })
     .sort((a, b) => a.since - b.since || compareText(a.name, b.name));
+}
+
+/** When the outage of a service that fails now began, or `undefined` if the controller has not seen that outage yet. */
+export function findStartOfOutage(watched: WatchedService, now: Timestamp): Timestamp | undefined {
+  return hasWorkedForMinutes(watched, now) ? undefined : (watched.relapsedAt ?? watched.since);
 }
 
 /** Chooses the command that says more about the trouble of these services. */

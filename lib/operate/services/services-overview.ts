@@ -8,7 +8,12 @@ import { chooseServiceCommand, type ServiceCause } from '../../cluster/services/
 import type { KnownServices } from '../../cluster/services/records.ts';
 import { listScaledToZero } from '../../cluster/services/scaled-to-zero.ts';
 import { createDeadUrlCheck, createRouteFinder, type ServiceSymptom } from '../../cluster/services/symptoms.ts';
-import { listServiceHealth, listServiceTroubles, type ServiceHealth } from '../../cluster/services/troubles.ts';
+import {
+  findStartOfOutage,
+  listServiceHealth,
+  listServiceTroubles,
+  type ServiceHealth,
+} from '../../cluster/services/troubles.ts';
 import { isUnregisteredCause } from '../../cluster/services/unregistered.ts';
 import { formatServiceUrls } from '../addresses/address-overview.ts';
 import { isAnswering } from '../addresses/in-words.ts';
@@ -225,7 +230,9 @@ function createServiceJudge(
 ): (state: ServiceHealth) => Verdict {
   const { cluster } = situation;
   const findRoute = createRouteFinder(cluster);
-  const seenSince = new Map(cluster.records.watch?.services.map(({ name, since }) => [name, since]));
+  const seenSince = new Map(
+    cluster.records.watch?.services.map((one) => [one.name, findStartOfOutage(one, cluster.now)]),
+  );
   const jobs = new Map(cluster.records.jobs?.jobs.map((job) => [job.name, describeFailingJob(job)]));
   const hasDeadAddress = createDeadUrlCheck(cluster);
   const silent = new Set(

@@ -15,12 +15,16 @@ UNDER_WAY = ("assigned", "accepted", "preparing", "starting")
 VXLANS = "com.docker.network.driver.overlay.vxlanid_list"
 
 
+def was_evicted(task: Json) -> bool:
+    """The leader rejects a task whose node no longer meets its constraints, as when a restore takes its disk away."""
+    return task["Status"].get("State") == "rejected" and "constraint enforcer" in task["Status"].get("Message", "")
+
+
 def has_failed(task: Json) -> bool:
     """Asks at which step the task ended, not why. Source: moby/moby, daemon/cluster/executor/container/controller.go"""
     status = task["Status"]
     if status.get("State") == "rejected":
-        # The leader rejects tasks too, when their node no longer meets their constraints.
-        return "constraint enforcer" not in status.get("Message", "")
+        return not was_evicted(task)
     return status.get("State") == "failed" and str(status.get("Err")).startswith("starting container failed")
 
 

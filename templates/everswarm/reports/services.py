@@ -11,7 +11,7 @@ from typing import Any
 from everswarm.engine import read_engine
 from everswarm.interrupted import has_server_port, interrupted_tasks
 from everswarm.report import json_line, needs_engine, print_packed
-from everswarm.reports.failed_starts import failed_starts
+from everswarm.reports.failed_starts import failed_starts, was_evicted
 from everswarm.reports.health_checks import (
     LONG_RUN, check_of, could_fail_check, fits_failed_start, is_equally_long, judge_completed_tasks,
     longest_failed_start, may_be_failed_start, overdue_after, seems_stopped_by_check,
@@ -123,7 +123,7 @@ class Service:
 
         return [
             task for index, task in enumerate(slot)
-            if state(task) in ("failed", "rejected") or self.was_unhealthy(task)
+            if (state(task) in ("failed", "rejected") and not was_evicted(task)) or self.was_unhealthy(task)
             or (was_repeated(slot, index) and is_brief(task))
         ]
 

@@ -381,3 +381,17 @@ it('no node has a failed start because of an exit code, a constraint, or a failu
     Array(4).fill(undefined),
   );
 });
+
+it('the tasks that two restores have stopped are no failures, unlike tasks that a machine rejects', async () => {
+  const rejectedTwice = (Message: string) => ({
+    tasks: [rejected(400, { Message }), rejected(100, { Message }), runs({ ages: [100, 60] })],
+  });
+  const { services } = await listed({
+    broken: rejectedTwice('preparing'),
+    restored: rejectedTwice('task rejected by constraint enforcer'),
+  });
+  assert.deepEqual(Object.fromEntries(services.map(({ name, failures }) => [name, failures.length])), {
+    broken: 2,
+    restored: 0,
+  });
+});

@@ -85,6 +85,7 @@ const WATCH = {
       since: 1,
       toldAt: 2,
       worksSince: 3,
+      relapsedAt: 2,
     },
   ],
 } as const;

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
 import { judgeServices } from '../../../../lib/cluster/services/judge.ts';
 import type { WatchedService } from '../../../../lib/cluster/services/records.ts';
+import { findStartOfOutage } from '../../../../lib/cluster/services/troubles.ts';
 import { createServiceEvents } from '../../../../lib/controller/loop/events/service-events.ts';
 import { every, type Found, failing, heard, MINUTE, WORKS, when } from './checks.ts';
 
@@ -253,4 +254,27 @@ it('one event of limited size reports 4,000 services', () => {
     [['demo', 1_000, 50]],
   );
   assert.ok(JSON.stringify(events).length < 16_000 && JSON.stringify(third.services).length < 300_000);
+});
+
+describe('the outage that views show for a service that was reported down', () => {
+  /** Checks once a minute. Returns the minute in which the outage began, for somebody who looks at the end. */
+  function findStart(runningTasks: readonly number[]): number | undefined {
+    let known: readonly WatchedService[] = [];
+    for (const [minute, running] of runningTasks.entries()) {
+      const list = { services: [{ ...WORKS, running }], total: 1, hasAllSuspects: true };
+      const check = { list, hasDeadAddress: () => false, isRollingOut: false, now: minute * MINUTE };
+      known = judgeServices(known, check).services;
+    }
+    const start = findStartOfOutage(known[0] ?? assert.fail(), runningTasks.length * MINUTE);
+    return start === undefined ? undefined : start / MINUTE;
+  }
+
+  it('begins again after good minutes, also before the controller has seen the second outage', () => {
+    assert.equal(findStart([0, 0, 0, 0, 2, 2, 2, 0, 0]), 7);
+    assert.equal(findStart([0, 0, 0, 0, 2, 2, 2]), undefined);
+  });
+
+  it('continues if only one check has found the service working', () => {
+    assert.equal(findStart([0, 0, 0, 0, 2, 0, 0]), 0);
+  });
 });
