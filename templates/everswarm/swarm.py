@@ -16,6 +16,8 @@ RUN = "everswarm.job"
 ONCE = "everswarm.once"
 # The label of a local volume with the files that a command has copied out of a task.
 SAVED = "everswarm.saved"
+# The label of services that `rollback --restore` has stopped, because their code must not run on the restored data.
+STOPPED = "everswarm.stopped-for"
 # Each write erases Swarm's note of a rollback. So the controller keeps the rollback's time in this label.
 ROLLED_BACK = "everswarm.rolled-back"
 # The states of a task that has ended.

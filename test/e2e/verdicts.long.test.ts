@@ -14,12 +14,13 @@ groups:
   workers: { flavor: swarm-worker, allocation: { size: 1 }, instanceType: t4g.small }
 `;
 
-function composeOf(script: string, web: object = {}, more: object = {}): string {
+function composeOf(script: string, web: object = {}, more: object = {}, others: object = {}): string {
   const usual = { image: 'busybox', init: true, environment: ['RELEASE'], command: ['sh', '-c', script] };
-  return JSON.stringify({ services: { web: { ...usual, ...web } }, ...more });
+  return JSON.stringify({ services: { web: { ...usual, ...web }, ...others }, ...more });
 }
 
 const PAGE = String.raw`printf '#!/bin/sh\nprintf "HTTP/1.0 $RELEASE Status\\r\\n\\r\\n"\n' > index.cgi`;
+const JOB = { image: 'busybox', environment: ['RELEASE'], command: ['sh', '-c', 'echo "report in $RELEASE"'] };
 const FILES = {
   // It answers with the status that its release has as a name.
   site: composeOf(`mkdir -p /tmp/cgi-bin; cd /tmp/cgi-bin; ${PAGE}; chmod +x index.cgi; exec httpd -f -h /tmp`, {
@@ -30,12 +31,13 @@ const FILES = {
     healthcheck: { test: 'test $RELEASE != bad', interval: '3s', start_period: '10m' },
   }),
   book: composeOf(
-    'exec sleep 9999',
+    'echo "order in $RELEASE"; exec sleep 9999',
     {
       volumes: ['data:/data'],
       deploy: { labels: { 'everswarm.release': "sh -c 'printf $RELEASE >> /data/log; sync'" } },
     },
     { volumes: { data: { labels: { 'everswarm.size': '1G' } } } },
+    { report: { ...JOB, deploy: { labels: { 'everswarm.schedule': '* * * * *' } } } },
   ),
 };
 
@@ -96,12 +98,22 @@ describe('the verdicts on versions, on real engines', { skip: await unfitHost(),
     assert.equal(await variablesOf('hasty'), '[RELEASE=1]', 'the repeated `deploy --rollback` has not returned');
   });
 
-  it('keep the target and the data of a killed `rollback --earlier --restore`', async () => {
+  it('keep the target, the data and the logs of a killed `rollback --earlier --restore`', async () => {
     for (const release of '1234') await ends(0, deploy('book'), release);
+    const untilReport = (release: number) =>
+      get().progress.until(`the job has run in release ${release}`, 180, async () => {
+        const { stdout } = await folder.everswarm(['logs', 'book_report']);
+        return stdout.includes(`report in ${release}`) ? stdout : undefined;
+      });
+    await untilReport(4);
     const line = 'rollback book --earlier --restore book_data --yes';
     await kill(line, /web: \d of 1 running/);
     assert.match(await ends(0, line), /book_data has returned to/);
     assert.equal(await variablesOf('book'), '[RELEASE=2]');
     assert.deepEqual(await folder.readInContainers('book_web', '/data/log'), ['12']);
+    assert.match(await ends(0, 'logs book_web'), /order in 4/);
+    assert.match(await ends(0, 'logs book_report'), /report in 4/);
+    assert.match(await ends(0, 'jobs book_report'), /succeeded/);
+    await untilReport(2);
   });
 });

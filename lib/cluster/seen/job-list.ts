@@ -22,6 +22,8 @@ export interface JobTemplate {
   readonly isIdle: boolean;
   /** False if the service has the label `everswarm.notify=false`. */
   readonly notifies: boolean;
+  /** True while `rollback --restore` keeps the job's newer code off the older data (Safety 35). @default false */
+  readonly isStopped?: boolean;
 }
 
 /**

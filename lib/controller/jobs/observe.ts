@@ -28,6 +28,7 @@ const ENTRY = z.union([
     changed: time,
     idle: z.boolean(),
     notify: z.boolean(),
+    stopped: z.boolean().optional(),
   }),
   z.object({
     run: name,
@@ -54,7 +55,7 @@ export function parseJobReport(text: string, instanceId: string): JobList | unde
     const runs: ListedRun[] = [];
     for (const entry of lines.map((line) => parseJsonField('job', line, ENTRY))) {
       if ('template' in entry) {
-        const { template, labels, created, changed, idle, notify } = entry;
+        const { template, labels, created, changed, idle, notify, stopped } = entry;
         templates.push({
           name: template,
           labels,
@@ -62,6 +63,7 @@ export function parseJobReport(text: string, instanceId: string): JobList | unde
           changedAt: changed,
           isIdle: idle,
           notifies: notify,
+          ...(stopped && { isStopped: true }),
         });
         continue;
       }

@@ -7,7 +7,7 @@ import sys
 
 from everswarm.jobs.swarm_runs import TIMEOUT, list_runs, read, replicas_of
 from everswarm.report import print_list
-from everswarm.swarm import SCHEDULE, Json, seconds
+from everswarm.swarm import SCHEDULE, STOPPED, Json, seconds
 
 MOST_LINES = 1000
 # One more than the controller accepts.
@@ -26,6 +26,7 @@ def describe_template(service: Json) -> Json:
         "changed": seconds(service["UpdatedAt"]),
         "idle": replicas_of(service) == 0 and "ContainerSpec" in spec["TaskTemplate"],
         "notify": labels.get(key) != off,
+        **({"stopped": True} if STOPPED in labels else {}),
     }
 
 

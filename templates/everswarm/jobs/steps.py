@@ -15,7 +15,7 @@ from everswarm.background import in_background
 from everswarm.engine import Answer, Headers, ask_engine, message_of
 from everswarm.jobs.swarm_runs import TIMEOUT, ask, is_run, list_runs, read, replicas_of
 from everswarm.registries import credentials_for, registry_of
-from everswarm.swarm import RUN, SCHEDULE, Json
+from everswarm.swarm import RUN, SCHEDULE, STOPPED, Json, labels_of
 
 ATTEMPTS = Path(sys.argv[2])
 # Seconds. Commands expire after minutes.
@@ -135,7 +135,8 @@ def start(items: list[list[str]]) -> None:
         with contextlib.suppress(FileNotFoundError):
             if note.stat().st_mtime < time.time() - REMEMBERED:
                 note.unlink()
-    templates = {one["Spec"]["Name"]: one for one in read("services", label=[SCHEDULE]) if replicas_of(one) == 0}
+    scheduled = [one for one in read("services", label=[SCHEDULE]) if STOPPED not in labels_of(one)]
+    templates = {one["Spec"]["Name"]: one for one in scheduled if replicas_of(one) == 0}
     runs = list_runs()
     for name, limit, job in items:
         note = ATTEMPTS / name

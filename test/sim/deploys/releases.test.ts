@@ -51,7 +51,7 @@ describe('a rollback after other events', () => {
   });
 
   it('leaves neither restart nor scale a way to start the newer code on the older data', async () => {
-    const killed = { line: RESTORE, fault: { kind: 'killed', after: 6 }, pause: 60 } as const;
+    const killed = { line: RESTORE, fault: { kind: 'killed', after: 8 }, pause: 60 } as const;
     const { exits, said, web, dataOf } = await story([
       deploy(2),
       killed,

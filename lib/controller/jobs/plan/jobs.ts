@@ -121,7 +121,7 @@ function planJob(
   // Start no new run right after one was lost: its container may still be stopping, or the controller's last read of
   // the Swarm may still show its node.
   const isSettling = runs.some(({ due, outcome }) => wereOpen.has(due) && outcome === 'lost');
-  const mayAct = context.mayAct && !isSettling && forgottenAt === undefined;
+  const mayAct = context.mayAct && !isSettling && forgottenAt === undefined && !template?.isStopped;
   return planDueRuns(job, { schedule, isBusy, isForgotten }, { ...context, mayAct });
 }
 

@@ -1,9 +1,9 @@
 /**
  * Stops a stack's newer code before its data is restored. The stop is written into the specs, so it outlasts this
- * command and any machine. A service without tasks has no update that could fail, so Swarm doesn't roll the stop back.
+ * command and any machine. Swarm doesn't roll the stop back, because no task starts that could fail.
  */
 
-import { JOB_LABELS, RUN_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { RUN_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { SECOND } from '../../../base/time.ts';
 import type { SnapshotWatcher } from '../../disks/orders/take-snapshots.ts';
 import {
@@ -17,11 +17,11 @@ import {
   withValue,
 } from '../../docker/service-spec.ts';
 import { REPLICAS, replicasOf } from '../../docker/spec-parts.ts';
+import { isTaskWanted } from '../../docker/task-status.ts';
 import type { StoppedServices } from '../../model/data-return.ts';
 import { readState, runDocker, type StoredService, writeService } from '../../swarm/manager.ts';
 import { isNoManager, isTransientSessionError, type ManagerSession, SessionError } from '../../swarm/session.ts';
 import { STOPPED_AT_LABEL, STOPPED_LABEL } from '../../swarm/specs/condition.ts';
-import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { scalingOf } from '../../swarm/specs/scaling-of.ts';
 
 /** A constraint that no node meets. It stops a service that has no number of replicas, such as a global service. */
@@ -30,21 +30,43 @@ const ON_MACHINE: ReadonlySet<string> = new Set(['assigned', 'accepted', 'prepar
 
 const POLL_MS = SECOND;
 
-/** A spec for which neither Swarm nor the controller starts a task. */
+/**
+ * A spec for which neither Swarm nor the controller starts a task. A cron job keeps its schedule, because the controller
+ * would otherwise forget the job's history, and remove its runs with their logs.
+ */
 export function stoppedSpec(spec: ServiceSpec, volumes: readonly string[]): ServiceSpec {
-  const { [JOB_LABELS.schedule]: _, ...labels } = spec.Labels ?? {};
   const number = scalingOf(spec) && { [STOPPED_AT_LABEL]: `${replicasOf(spec)}` };
-  const marked = { ...spec, Labels: { ...labels, ...number, [STOPPED_LABEL]: volumes.join(',') } };
-  if (replicasOf(spec) !== undefined) return withValue(marked, REPLICAS, 0);
-  return withValue(marked, CONSTRAINTS, [...new Set([...constraintsOf(spec), NOWHERE])]);
+  const marked = { ...spec, Labels: { ...spec.Labels, ...number, [STOPPED_LABEL]: volumes.join(',') } };
+  return replicasOf(spec) === undefined ? withoutMachine(marked) : withValue(marked, REPLICAS, 0);
 }
 
+const withoutMachine = (spec: ServiceSpec): ServiceSpec =>
+  withValue(spec, CONSTRAINTS, [...new Set([...constraintsOf(spec), NOWHERE])]);
+
 const hasStoppedLabel = (spec: ServiceSpec): boolean => spec.Labels?.[STOPPED_LABEL] !== undefined;
+const hasNoMachine = (spec: ServiceSpec): boolean => constraintsOf(spec).includes(NOWHERE);
 
 function isStopped(spec: ServiceSpec): boolean {
-  return (
-    hasStoppedLabel(spec) && !isScheduled(spec) && (replicasOf(spec) === 0 || constraintsOf(spec).includes(NOWHERE))
-  );
+  return hasStoppedLabel(spec) && (replicasOf(spec) === 0 || (replicasOf(spec) === undefined && hasNoMachine(spec)));
+}
+
+/**
+ * Chooses the next spec of a service that is not stopped yet, or returns `undefined` while Swarm is still at work.
+ * Scaling to 0 deletes each replica's current container, whose log may be the only record of the discarded writes. So an
+ * update first replaces the current tasks with tasks that find no machine, and the scaling then deletes only those.
+ * @param hasLogToKeep whether the service outlasts the restore, and a current task of the service is on a machine
+ */
+function chooseNextSpec({ Spec, PreviousSpec }: StoredService, volumes: readonly string[], hasLogToKeep: boolean) {
+  const stopped = stoppedSpec(Spec, volumes);
+  if (!replicasOf(Spec)) return stopped;
+  if (hasNoMachine(Spec)) {
+    if (hasLogToKeep) return undefined;
+    const constraints = constraintsOf(Spec).filter((constraint) => constraint !== NOWHERE);
+    return withValue(withValue(stopped, CONSTRAINTS, constraints), ['UpdateConfig'], PreviousSpec?.UpdateConfig);
+  }
+  if (!hasLogToKeep) return stopped;
+  const UpdateConfig = { Parallelism: 0, Order: 'stop-first', FailureAction: 'pause' };
+  return withoutMachine({ ...withValue(stopped, REPLICAS, replicasOf(Spec)), UpdateConfig });
 }
 
 export interface StopRequest extends StoppedServices {
@@ -101,7 +123,11 @@ async function stopOnce(session: ManagerSession, request: StopRequest): Promise<
   );
   const all = [...stackServices, ...temporary];
   const unwritten = all.filter(({ Spec }) => !isStopped(Spec));
-  for (const service of unwritten) await writeService(session, service, stoppedSpec(service.Spec, volumes));
+  for (const service of unwritten) {
+    const hasCurrentTask = hasTask(service, (task) => isOnMachine(task) && isTaskWanted(task.desired));
+    const next = chooseNextSpec(service, volumes, hasCurrentTask && stopped.includes(nameOf(service)));
+    if (next !== undefined) await writeService(session, service, next);
+  }
   const left = all.filter((service) => unwritten.includes(service) || hasTask(service, isOnMachine));
   if (left.length > 0) return `stopping ${left.map((service) => shortName(nameOf(service), stack)).join(', ')}`;
   // All tasks have ended, so this now removes the temporary services and the services that the rollback drops. Removing

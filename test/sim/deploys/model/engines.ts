@@ -32,7 +32,7 @@ export function findMountError(spec: ServiceSpec): string | undefined {
 
 /** Why the scheduler finds no machine for a task. The machines have no labels but those of their disks. */
 export function findPlacementError(spec: ServiceSpec): string | undefined {
-  const lacksLabel = constraintsOf(spec).some((one) => /^node\.labels\.(?!everswarm\.)[\w.]+==/.test(one));
+  const lacksLabel = constraintsOf(spec).some((one) => /^node\.(labels\.(?!everswarm\.)[\w.]+|id)==/.test(one));
   if (lacksLabel) return 'no suitable node (scheduling constraints not satisfied on 4 nodes)';
   const lacksMemory = (spec.TaskTemplate?.Resources?.Reservations?.MemoryBytes ?? 0) > MEMORY;
   return lacksMemory ? 'no suitable node (insufficient resources on 4 nodes)' : undefined;

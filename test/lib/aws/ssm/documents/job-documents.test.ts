@@ -187,6 +187,14 @@ describe('the document that starts a run', { concurrency: true }, () => {
     assert.deepEqual([one.created, isReported], [[], true]);
   });
 
+  it('starts no run of a job that a restore has stopped, and reports that job as stopped', async () => {
+    const labels = { 'everswarm.schedule': '@hourly', 'everswarm.stopped-for': 'shop_data' };
+    await using one = await manager([service('report', labels, 0)]);
+    assert.deepEqual([(await one.start()).failure, one.created.length], [undefined, 0]);
+    const listed = await listJobs(one.runner, ME);
+    assert.equal(listed.seen && listed.value.templates[0]?.isStopped, true);
+  });
+
   const [EARLIER, LATER] = ['report-202606010000', 'report-202606010200'];
   for (const [what, other, state, starts] of [
     ['a run lasts', run(EARLIER, '1s'), task(EARLIER, 'ready', 'running'), 0],

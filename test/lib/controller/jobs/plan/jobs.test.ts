@@ -71,6 +71,16 @@ describe('a schedule', () => {
     assert.deepEqual([commands, scene.told], [[], ['1 missed: the controller was paused']]);
   });
 
+  it('keeps its history while a restore has stopped it, and then makes up for the due run', () => {
+    const scene = new Scene('@hourly');
+    scene.check(1, 60, 61);
+    scene.templates = [template('@hourly', { isStopped: true })];
+    assert.deepEqual(scene.check(119, 120, 125), []);
+    scene.templates = [template('@hourly')];
+    scene.check(126, 127);
+    assert.deepEqual([scene.history, scene.told], [['60 succeeded', '120 succeeded'], []]);
+  });
+
   it('is reported once if it is wrong, or if its service has tasks', () => {
     const scene = new Scene('61 * * * *');
     scene.templates.push(template(MINUTELY, { name: 'web', isIdle: false }));

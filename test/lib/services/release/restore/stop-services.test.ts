@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { OperateError } from '../../../../../lib/operate/errors.ts';
-import { SERVICE_SPEC, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { constraintsOf, SERVICE_SPEC, type ServiceSpec } from '../../../../../lib/services/docker/service-spec.ts';
+import { replicasOf } from '../../../../../lib/services/docker/spec-parts.ts';
 import type { ReturnPlan } from '../../../../../lib/services/plan/rollback/plan-return.ts';
 import { listServicesToStop, refuseDuringRestore } from '../../../../../lib/services/plan/stopped-for-restore.ts';
 import { stoppedSpec, stopServices } from '../../../../../lib/services/release/restore/stop-services.ts';
@@ -29,7 +30,7 @@ function swarmOf(given: readonly ReturnType<typeof service>[], running: readonly
       const fault = faults.shift();
       if (fault !== undefined) throw fault;
       services.set(written.ID, { ...written, Spec: SERVICE_SPEC.parse(spec) });
-      if (looksLeft.has(written.ID)) looksLeft.set(written.ID, 2);
+      if (looksLeft.get(written.ID) === Number.POSITIVE_INFINITY) looksLeft.set(written.ID, 2);
       log.push(`write ${id}`);
       return {};
     }
@@ -75,14 +76,25 @@ describe('the stop of newer code before its data returns', () => {
     });
   });
 
-  it('leaves no way to start a task: no replica, no machine, no schedule', async () => {
+  it('leaves no way to start a task: no replica, no machine, and a mark on a cron job', async () => {
     const { Labels } = serviceSpec('job');
     const job = withSpec('job', { Labels: { ...Labels, 'everswarm.schedule': '* * * * *' } });
     const swarm = swarmOf([service('web', { replicas: 3 }), withSpec('agent', { Mode: { Global: {} } }), job], []);
     assert.ok(await swarm.stop(['shop_web', 'shop_agent', 'shop_job']));
     assert.equal(swarm.specOf('web')?.Mode?.Replicated?.Replicas, 0);
     assert.deepEqual(swarm.specOf('agent')?.TaskTemplate?.Placement?.Constraints, ['node.id==stopped']);
-    assert.equal(swarm.specOf('job')?.Labels?.['everswarm.schedule'], undefined);
+    const { 'everswarm.schedule': schedule, 'everswarm.stopped-for': mark } = swarm.specOf('job')?.Labels ?? {};
+    assert.deepEqual([schedule, mark], ['* * * * *', 'shop_data']);
+  });
+
+  it('scales a service to 0 only after its tasks have been replaced, because Docker deletes their logs', async () => {
+    const swarm = swarmOf([service('web', { replicas: 3 })], ['web']);
+    const stateOf = (spec = swarm.specOf('web')) => [replicasOf(spec ?? {}), constraintsOf(spec ?? {})];
+    assert.equal(await swarm.stop(['shop_web'], [], 1), false);
+    assert.deepEqual([stateOf(), swarm.specOf('web')?.UpdateConfig?.Order], [[3, ['node.id==stopped']], 'stop-first']);
+    assert.ok(await swarm.stop(['shop_web']));
+    assert.deepEqual(stateOf(), [0, []]);
+    assert.deepEqual(swarm.log, ['write id-web', 'end id-web', 'write id-web']);
   });
 
   it('removes migrations, release steps and runs only after their tasks have ended', async () => {
@@ -96,7 +108,12 @@ describe('the stop of newer code before its data returns', () => {
     const swarm = swarmOf([service('web'), service('db'), service('migrate'), ...others], running);
     assert.ok(await swarm.stop(['shop_web'], ['shop_migrate']));
     const each = (what: string) => ['web', 'migrate', 'step', 'run'].map((name) => `${what} id-${name}`);
-    assert.deepEqual(swarm.log, [...each('write'), ...each('end'), 'docker service rm id-migrate id-step id-run']);
+    assert.deepEqual(swarm.log, [
+      ...each('write'),
+      ...each('end'),
+      'write id-web',
+      'docker service rm id-migrate id-step id-run',
+    ]);
   });
 
   it('continues after a lost manager, a write of Swarm, and an earlier run that gave up', async () => {
@@ -107,7 +124,7 @@ describe('the stop of newer code before its data returns', () => {
     const swarm = swarmOf([service('web')], ['web'], faults);
     assert.equal(await swarm.stop(['shop_web'], [], 2), false);
     assert.ok(await swarm.stop(['shop_web']));
-    assert.deepEqual(swarm.log, ['reconnect', 'write id-web', 'end id-web']);
+    assert.deepEqual(swarm.log, ['reconnect', 'write id-web', 'end id-web', 'write id-web']);
   });
 
   it('keeps other releases from starting the stack while the order is open', () => {
