@@ -223,6 +223,8 @@ const MOUNTED = WRITTEN.element.extend({
   digest: z.string().nullable(),
   /** True if the task has not changed the file since the task's start. */
   isEarly: z.boolean(),
+  /** True if the task wrote the file in its first five seconds, and has not changed it since. @default false */
+  isGenerated: z.boolean().optional(),
 });
 export type MountedFile = z.output<typeof MOUNTED>;
 

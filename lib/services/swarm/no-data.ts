@@ -4,7 +4,7 @@
  * the project nor the other tasks.
  */
 
-import { isForUploads } from '../compose/mounts/evidence/signs.ts';
+import { isDataInAnyFolder, isForUploads } from '../compose/mounts/evidence/signs.ts';
 import { pathBelow } from '../compose/mounts/paths.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from './answers.ts';
 
@@ -82,10 +82,12 @@ export function listOwnDataFiles({ own, mounted = {}, folder: workingFolder }: C
 
 /**
  * Removes from a container's report the folders outside all mounts in which a closer search has found no data.
+ * Compose keeps no file outside all mounts, so an app that generates files there at its start does so at each start.
  * @param closer the report of a search that has treated these folders as mounts
  */
 export function withoutEmptiedFolders(report: ContainerReport, closer: ContainerReport): ContainerReport {
+  const isGenerated = (one: MountedFile): boolean => one.isGenerated === true && !isDataInAnyFolder(one);
   const isEmptied = ({ folder, isDatabase }: WrittenFile): boolean =>
-    !isDatabase && folder !== null && closer?.mounted?.[folder]?.length === 0;
+    !isDatabase && folder !== null && closer?.mounted?.[folder]?.every(isGenerated) === true;
   return report && { ...report, own: report.own.filter((one) => !isEmptied(one)) };
 }

@@ -26,6 +26,8 @@ MOST_FOLDERS = 30
 # A folder with more files has no digest. One with few has an entry for each.
 MANY, FEW = 500, 3
 EARLY_SECONDS = 30
+# In its first seconds, a task gets hardly any request, so the files that it writes then are its own.
+FIRST_SECONDS = 5
 INDEX_SECONDS = 3
 # A cache can have millions of files, and the search for evidence in it must not delay a release.
 EVIDENCE_SECONDS = 2
@@ -214,6 +216,8 @@ def written_below(root: str, container: Seen, wish: Seen, signs: Seen) -> list[S
         is_small = len(files) <= (MANY if is_early else 1) and size <= MOST_HASHED
         return {
             "file": shown, "folder": folder, "isDatabase": bool(databases), "isEarly": is_early,
+            # The search of a large folder ends early, and may have missed later files.
+            "isGenerated": last_change < started + FIRST_SECONDS and len(files) <= MANY,
             "part": part or (folder if len(files) > 1 else files[0].path),
             "digest": digest_of(files) if is_small and not databases and part not in skipped else None,
         }

@@ -77,7 +77,8 @@ describe('the comparison of a container with its image', () => {
     const links = { 'machine/a': 'x', 'own/link': '->machine', 'own/app/link': '->machine' };
     const { written } = await lookAt({ ...inApp(['touched', 'changed', 'all/logo.png']), ...image, ...links });
     const [file, digest] = ['/app/changed', hashFileContent(Buffer.from('x'))];
-    assert.deepEqual(written, [{ file, part: file, folder: '/app', digest, isDatabase: false, isEarly: true }]);
+    const found = written.map(({ isGenerated: _, ...rest }) => rest);
+    assert.deepEqual(found, [{ file, part: file, folder: '/app', digest, isDatabase: false, isEarly: true }]);
   });
 
   it('reports a database outside all mounts only if it differs from the image, or has a log', async () => {
@@ -126,6 +127,12 @@ describe('the comparison of a container with its image', () => {
       written.map(({ isEarly }) => isEarly),
       [false],
     );
+  });
+
+  it('takes a file for generated only if the task wrote it in its first seconds', async () => {
+    const isGenerated = async (age: number) => (await lookAt(inApp(['data/routes']), { age })).written[0]?.isGenerated;
+    // A start that lies in the future keeps a slow test machine from changing the result.
+    assert.deepEqual([await isGenerated(-600), await isGenerated(10)], [true, false]);
   });
 
   it('tells the users of an image, and which of its folders have files', async () => {

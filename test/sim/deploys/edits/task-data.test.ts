@@ -68,6 +68,32 @@ it('caches, and a file that each replica makes at its start, hold up no release'
   }
 });
 
+describe('a file that the only replica writes at its start, outside all mounts', () => {
+  async function openWith(path: string) {
+    const cluster = await openCluster();
+    const { swarm } = cluster.world;
+    const imageNamed = swarm.engines.imageNamed.bind(swarm.engines);
+    swarm.engines.imageNamed = (name) => ({ ...(imageNamed(name) ?? assert.fail(name)), folder: '/app' });
+    let starts = 0;
+    swarm.on('start', ({ container }) => write(container ?? assert.fail(), path, 100 + starts++));
+    await cluster.run(0, DEPLOY, shop('app:1'));
+    return cluster;
+  }
+
+  it('holds up no release, until the task changes that file or adds another', async () => {
+    for (const later of ['/app/data/routes.json', '/app/data/orders.json']) {
+      const { run, put } = await openWith('/app/data/routes.json');
+      await run(0, DEPLOY, shop('app:2'));
+      put('web', later);
+      await run(2, DEPLOY, shop('app:3'));
+    }
+  });
+
+  it('is data if it is an upload or a database', async () => {
+    for (const path of [UPLOAD, '/app/data/shop.db']) await (await openWith(path)).run(2, DEPLOY, shop('app:2'));
+  });
+});
+
 describe("a machine that doesn't answer the search for data", () => {
   it('ends no task in which an earlier command has found data, until `--skip` names the folder', async () => {
     const { run, put, has, world } = await openCluster();

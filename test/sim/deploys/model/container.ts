@@ -32,6 +32,18 @@ export interface Container {
   readonly mounts: readonly Mounted[];
 }
 
+/** How many writes each of a container's own files had when its program had started. */
+const writesAtStart = new WeakMap<Container, ReadonlyMap<string, number>>();
+
+export function noteStart(container: Container): void {
+  const { files } = mountFor(container, '/').store;
+  writesAtStart.set(container, new Map([...files].map(([path, writes]) => [path, writes.size])));
+}
+
+export function isAsAtStart(container: Container, path: string): boolean {
+  return writesAtStart.get(container)?.get(path) === read(container, path)?.size;
+}
+
 export function newStore(kind: Store['kind'], name = ''): Store {
   return { kind, name, files: new Map(), database: { imported: 'nothing', work: [] } };
 }

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { InspectedImage } from '../../../../lib/services/compose/mounts/evidence/image.ts';
 import { SIGNS } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../lib/services/swarm/answers.ts';
-import { type Container, foldersOf, isInside, type Mounted, mountFor, pathsIn, read } from './container.ts';
+import { type Container, foldersOf, isAsAtStart, isInside, type Mounted, mountFor, pathsIn, read } from './container.ts';
 import type { Image } from './images.ts';
 import type { Swarm } from './swarm.ts';
 
@@ -159,6 +159,7 @@ function writtenBelow(root: string, container: Container, skipped: readonly stri
         isDatabase: file.match(SIGNS.database) !== null,
         digest,
         isEarly: true,
+        isGenerated: isAsAtStart(container, file),
       };
     });
 }

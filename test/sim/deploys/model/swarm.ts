@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
-import type { Container } from './container.ts';
+import { type Container, noteStart } from './container.ts';
 import { Engines, findMountError, findPlacementError } from './engines.ts';
 import { NAMESPACE, withoutDigest } from './stack-deploy.ts';
 import { isLive, needsNewTasks, type Program, type Task, type TaskPhase } from './task.ts';
@@ -216,6 +216,7 @@ export class Swarm extends EventEmitter<{
     task.container = this.engines.start(task.spec, machine);
     task.program = this.#startProgram(task.spec, task.container);
     this.emit('start', task, service);
+    noteStart(task.container);
   }
 
   /** Swarm takes each end of a new task for a failure. */
