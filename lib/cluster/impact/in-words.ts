@@ -68,6 +68,8 @@ function describeData({ volume, services, place }: DataLoss): string {
       return `the data that this machine has in the local volume ${volume}${users && ` of ${users}`}`;
     case 'task':
       return `the data that ${users} keeps in ${place.path} without a disk`;
+    case 'stopped-task':
+      return `the data that ${users} has left in ${place.path} of the stopped container ${place.container}`;
     case 'machine-folder':
       return `the database that ${users} keeps in this machine's folder ${place.folder}`;
     case 'saved':
@@ -83,10 +85,18 @@ function adviseOnData({ volume, place }: DataLoss): string {
       return `run "everswarm volumes keep ${volume}", ${giveUp('volume')}`;
     case 'task':
       return `run "everswarm volumes keep ${shellWord(volume)}", ${giveUp('service')}`;
+    case 'stopped-task':
+      return (
+        `in "everswarm machine shell ${place.machine}", save the files with "sudo docker cp ${shellWord(volume)} ." ` +
+        `if you need them, copy them off the machine, and run "sudo docker rm ${place.container}"`
+      );
     case 'machine-folder':
       return `export the database and import it into a volume ("everswarm docs load-data"), ${giveUp('service')}`;
     case 'saved':
-      return `run "everswarm volumes keep ${volume} --from ${place.machine}"`;
+      return (
+        `run "everswarm volumes keep ${volume} --from ${place.machine}", or, if the files may be lost, ` +
+        `"sudo docker volume rm ${volume}" in "everswarm machine shell ${place.machine}"`
+      );
   }
 }
 

@@ -12,6 +12,8 @@ import { needsRepair } from './worker-claims.ts';
 export type DataPlace =
   /** In a task's own files or anonymous volumes, which end with the task. */
   | { readonly kind: 'task'; readonly path: string }
+  /** In the container of a task that has crashed, or that a release has replaced without saving its files. */
+  | { readonly kind: 'stopped-task'; readonly path: string; readonly container: string; readonly machine: string }
   /** A database in a folder of the machine, which the task mounts. */
   | { readonly kind: 'machine-folder'; readonly folder: string }
   /** A local volume with the files that a rollback or `remove` has saved from a task, and that has got no disk. */
@@ -47,7 +49,7 @@ export function findUnlistedData(
     source !== undefined && isBelow(DOCKER_FOLDER, source) && cluster.machines.length === 1 && !losesOwnDisk;
   // Without the managers' list of services, nothing says that the data may be lost.
   const isNeeded = (data: TaskDataSeen) => workloads?.services.some((service) => needsData(service, data)) ?? true;
-  const inTasks = taskData.filter((data) => isNeeded(data) && !isFoundAgain(data)).map(describeTaskData);
+  const inTasks = taskData.filter((data) => isNeeded(data) && !isFoundAgain(data)).map((data) => describeTaskData(data, logicalId));
   const inSavedVolumes = (losesOwnDisk ? saved : []).map(
     (volume): UnlistedData => ({ volume, services: [], place: { kind: 'saved', machine: logicalId } }),
   );
@@ -55,12 +57,16 @@ export function findUnlistedData(
   return [...new Map([...inTasks, ...inSavedVolumes].map((data) => [data.volume, data])).values()];
 }
 
-/** A job and a global service begin empty on each machine anyway. */
-function needsData({ name, mode, disposablePaths = [] }: WorkloadSeen, { service, file }: TaskDataSeen): boolean {
-  return name === service && mode === 'replicated' && !disposablePaths.some((path) => isBelow(path, file));
+/** A job and a global service begin empty on each machine anyway, and a migration leaves its container on purpose. */
+function needsData(workload: WorkloadSeen, { service, file, stoppedContainer }: TaskDataSeen): boolean {
+  const { name, mode, runsOn, isStarting, disposablePaths = [] } = workload;
+  const hasEnded = stoppedContainer !== undefined && runsOn.length === 0 && !isStarting;
+  return name === service && mode === 'replicated' && !hasEnded && !disposablePaths.some((path) => isBelow(path, file));
 }
 
-function describeTaskData({ service, path, source }: TaskDataSeen): UnlistedData {
+function describeTaskData({ service, path, source, stoppedContainer: container }: TaskDataSeen, machine: string): UnlistedData {
+  if (container !== undefined)
+    return { volume: `${container}:${path}`, services: [service], place: { kind: 'stopped-task', path, container, machine } };
   const place: DataPlace = source === undefined ? { kind: 'task', path } : { kind: 'machine-folder', folder: source };
   return { volume: `${service}:${path}`, services: [service], place };
 }

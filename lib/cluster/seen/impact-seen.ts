@@ -45,7 +45,7 @@ export interface LocalCopies {
   readonly images: readonly string[];
   /** The volumes with files that a command has saved from a task, and that no task mounts. @default none */
   readonly saved?: readonly string[];
-  /** The data that running tasks keep without a named volume. @default none */
+  /** The data that running and recently stopped tasks keep without a named volume. @default none */
   readonly taskData?: readonly TaskDataSeen[];
   /** True if the machine's time ran out before it had searched all tasks for data. @default false */
   readonly isUnfinished?: boolean;
@@ -59,6 +59,8 @@ export interface TaskDataSeen {
   readonly file: string;
   /** The machine's folder that is mounted at `path`. @default the data ends with the task */
   readonly source?: string | undefined;
+  /** The ID of the stopped container that has the data. @default the task runs */
+  readonly stoppedContainer?: string | undefined;
 }
 
 /** EC2's answer to a dry run of the launch. A dry run shows denials, but not whether EC2 has capacity. */

@@ -122,6 +122,7 @@ const TASK_DATA = z.object({
   path: PATH,
   file: PATH,
   source: PATH.transform((one) => one || undefined),
+  stoppedContainer: z.string().regex(/^[0-9a-f]{12}$/).optional(),
 });
 const COPY_ENTRY = z.union([
   z.object({ volume: VOLUME }),

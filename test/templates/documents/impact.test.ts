@@ -18,7 +18,7 @@ async function createMachine(answers: Map<string, EngineAnswer>) {
   const asked: string[] = [];
   const engine = createServer(({ url = '' }, response) => {
     const [path = ''] = url.split('?');
-    const [status, body] = answers.get(path) ?? [404, { message: 'not found' }];
+    const [status, body] = answers.get(url) ?? answers.get(path) ?? [404, { message: 'not found' }];
     asked.push(path);
     response.writeHead(status).end(JSON.stringify(body));
   });
@@ -210,7 +210,7 @@ describe("impact's search for a task's data", () => {
   const ID = 'ab'.repeat(32);
 
   /** The task's files lie below `layer`, `image`, `volume` (anonymous, at /data) and `folder` (bound to /db). */
-  async function search(files: Record<string, string>, { startedAgo = 3_600_000, isWritable = true } = {}) {
+  async function search(files: Record<string, string>, { startedAgo = 3_600_000, isWritable = true, stoppedAgo = 0 } = {}) {
     const answers = new Map<string, EngineAnswer>();
     await using made = await createMachine(answers);
     const at = (folder: string) => join(made.machine.directory, folder);
@@ -220,7 +220,7 @@ describe("impact's search for a task's data", () => {
     const container = {
       Id: ID,
       Created,
-      State: { StartedAt: Created },
+      State: { StartedAt: Created, FinishedAt: new Date(Date.now() - stoppedAgo).toISOString() },
       Config: { WorkingDir: '/app', Hostname: ID.slice(0, 12) },
       HostConfig: {},
       GraphDriver: { Data: { UpperDir: at('layer'), LowerDir: at('image') } },
@@ -230,10 +230,11 @@ describe("impact's search for a task's data", () => {
       ],
     };
     answers.set('/volumes', [200, { Volumes: [] }]).set('/info', [200, { DockerRootDir: at('docker') }]);
-    answers.set('/containers/json', [200, [{ Id: ID, Labels: { 'com.docker.swarm.service.name': 'shop_web' } }]]);
+    const State = stoppedAgo === 0 ? 'running' : 'exited';
+    answers.set('/containers/json?all=1', [200, [{ Id: ID, State, Labels: { 'com.docker.swarm.service.name': 'shop_web' } }]]);
     answers.set(`/containers/${ID}/json`, [200, container]);
     const { taskData = [] } = parseCopies(await made.report('copies'), ME) ?? assert.fail();
-    return taskData.map(({ service, path, source }) => `${service}:${path}${source ? ' on the machine' : ''}`).sort();
+    return taskData.map(({ service, path, source, stoppedContainer }) => `${stoppedContainer ?? service}:${path}${source ? ' on the machine' : ''}`).sort();
   }
 
   it('finds data outside all mounts, in an anonymous volume, and in a folder of the machine', async () => {
@@ -265,6 +266,14 @@ describe("impact's search for a task's data", () => {
       'folder/settings.json': '{}',
     };
     assert.deepEqual(await search(files), []);
+  });
+
+  it('finds data in a stopped container for two weeks, unless a command has copied it', async () => {
+    const files = { 'layer/app/uploads/cat.png': 'cat', 'folder/PG_VERSION': '17' };
+    const withCopy = (state: string) => ({ ...files, [`docker/everswarm-copy-${ID}`]: JSON.stringify({ state }) });
+    assert.deepEqual(await search(withCopy('failed'), { stoppedAgo: 60_000 }), [`${ID.slice(0, 12)}:/app/uploads`]);
+    assert.deepEqual(await search(withCopy('done'), { stoppedAgo: 60_000 }), []);
+    assert.deepEqual(await search(files, { stoppedAgo: 15 * 86_400_000 }), []);
   });
 
   it('takes neither what a task writes during its start, nor a database that it only reads', async () => {

@@ -371,6 +371,12 @@ describe('data that is in no named volume', () => {
     assert.equal(judgeData(copies, restart(W1)), 'allowed');
   });
 
+  it('keeps a machine with a stopped container, unless the whole service has ended, as a migration does', () => {
+    const taskData = [{ ...UPLOAD, stoppedContainer: 'c0ffeec0ffee' }];
+    assert.match(judgeData({ taskData }, terminate(W1)), /docker cp c0ffeec0ffee:\/app\/uploads .*docker rm c0ffeec0ffee/);
+    assert.equal(judgeData({ taskData }, terminate(W1), { runsOn: [] }), 'allowed');
+  });
+
   it('is unknown while a search is unfinished', () => {
     assert.equal(judgeData({ isUnfinished: true }, terminate(W1)), 'waits');
   });
