@@ -1,6 +1,6 @@
 /**
  * The DynamoDB record of the data without a disk that a plan has last found in a service's containers. A later plan reads
- * it only if a machine doesn't answer the search (Safety 31).
+ * it only if a machine doesn't answer the search, or a task has crashed (Safety 31).
  */
 
 import * as z from 'zod';

@@ -105,8 +105,8 @@ async function gatherEvidenceIfNeeded(
   if (intent.approved?.evidence !== undefined) return intent.approved.evidence;
   lookups.lookAhead(predictEngineQuestions(source, dockerPlan));
   const evidence = await gatherEvidence(lookups.look, source, dockerPlan);
-  const specs = dockerPlan.answer.services.map(({ Spec }) => Spec);
-  return await withEarlierFinds(evidence, { stack: source.stack, specs }, lookups);
+  const { services, facts } = dockerPlan.answer;
+  return await withEarlierFinds(evidence, { stack: source.stack, services, tasks: facts.tasks }, lookups);
 }
 
 /**

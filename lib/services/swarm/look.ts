@@ -213,6 +213,8 @@ export interface EngineEvidence {
   readonly presentImages?: ReadonlyMap<string, InspectedImage>;
   /** The tasks that each service has now. */
   readonly tasks: ReadonlyMap<string, readonly TaskSeen[]>;
+  /** For each service, the data that an earlier plan has found in a task that has crashed since. @default none */
+  readonly leftByCrashes?: ReadonlyMap<string, readonly { readonly folder: FoundFolder; readonly machine: string }[]>;
   /**
    * The new images that a machine could not pull for lack of disk space.
    * @default none

@@ -39,7 +39,7 @@ import {
 } from './at-risk.ts';
 import { describeStepAfterKeep } from './beside-code.ts';
 import { describeSaving, keepsContainers, listDataSaves } from './saves.ts';
-import { judgeUnansweredSearch, type SuspectedFolder } from './unanswered.ts';
+import { judgeUnansweredSearch, type SuspectedFolder, warnOfCrashedTasks } from './unanswered.ts';
 
 /** Safety 31: checks for data that would be lost when a service gets new tasks, or fewer. */
 export const checkDataOfTasks: ServiceCheck = (service, context) => {
@@ -76,6 +76,7 @@ function checkDataBeforeTaskEnds(service: ServiceBeforeEnd, change: TaskChange, 
     judgeRisks(service, change, context),
     judgeHostName(service, change, context),
     change.endsTasks ? judgeUnansweredSearch(service, isGivenUp, context) : [],
+    warnOfCrashedTasks(service, isGivenUp, context),
   ].flat();
 }
 

@@ -1,11 +1,11 @@
-/** Safety 31 for a task whose machine doesn't answer the search for data, which is not the same as finding nothing. */
+/** Safety 31 for tasks that can't be searched for data, because they have crashed or their machine doesn't answer. */
 
 import { shortList } from '../../../base/text/few.ts';
 import { printableLine } from '../../../base/text/printable.ts';
 import { normalizeMountPath, pathBelow } from '../../compose/mounts/paths.ts';
 import { mountsOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { formatSkipFlags } from '../../model/skip-flags.ts';
-import type { PlanFindings } from '../findings.ts';
+import { asWarning, type PlanFindings } from '../findings.ts';
 import { findDatabaseFolder } from '../inventory/database-folder.ts';
 import type { RuleContext } from '../rule.ts';
 import type { ServiceBeforeEnd } from '../task-change.ts';
@@ -50,6 +50,20 @@ export function judgeUnansweredSearch(
   const isFinal = !isKept || foundBefore.some(({ isDatabase }) => isDatabase);
   const reason = `it ${problem.found}. Run ${problem.remedy}`;
   return [{ kind: isFinal ? 'mayLoseDataForGood' : 'mayLoseTaskData', problem, warning, reason }];
+}
+
+/** Says where the data of a crashed task is. A refusal would save nothing, and would block the fix for the crash. */
+export function warnOfCrashedTasks(
+  { name }: ServiceBeforeEnd,
+  isGivenUp: (folder: SuspectedFolder) => boolean,
+  { evidence }: RuleContext,
+): PlanFindings {
+  return (evidence.leftByCrashes?.get(name) ?? [])
+    .filter(({ folder }) => !isGivenUp(folder))
+    .map(({ folder: { container, path, file }, machine }) => {
+      const found = `a task of ${name} has crashed with data in ${path}, such as ${file}, which no later task has`;
+      return asWarning('unusedData', `${found}. ${describeStoppedContainer({ machine, container })}`);
+    });
 }
 
 /**

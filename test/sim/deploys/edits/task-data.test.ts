@@ -47,6 +47,18 @@ describe('an upload outside all mounts', () => {
     });
   }
 
+  it('is named with its stopped container if its task crashes after a refusal, and holds up no fix', async () => {
+    const { run, put, world } = await openCluster();
+    await run(0, DEPLOY, shop('app:1'));
+    put('web', UPLOAD);
+    await run(2, DEPLOY, shop('app:2'));
+    const [task] = world.swarm.working();
+    world.swarm.crashes = (one) => one === task;
+    await world.rest(60);
+    const { warnings } = await run(0, DEPLOY, shop('app:2'));
+    assert.match(warnings, new RegExp(`crashed .*${UPLOAD}.*docker cp ${task?.container?.id.slice(0, 12)}`));
+  });
+
   it('is refused in a dry run, and ends with `--skip` without getting a disk', async () => {
     const { run, put, world } = await openCluster();
     await run(0, DEPLOY, shop('app:1'));
