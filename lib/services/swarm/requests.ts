@@ -177,4 +177,6 @@ export interface FolderCopyRequest {
   readonly folders: Readonly<Record<string, string>>;
   /** The machine makes no first copy, and lets the container run until Swarm stops it. @default false */
   readonly onlyAfterEnd?: boolean;
+  /** If a volume has earlier files, the machine sets them aside in a volume for which a refresh waits. @default false */
+  readonly guardsEarlierCopy?: boolean;
 }

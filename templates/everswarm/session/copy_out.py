@@ -33,6 +33,7 @@ class CopyFailed(Exception):
 class CopyOut:
     def __init__(self, docker: str, container: str, folders: Folders, only_after_end: bool = False) -> None:
         self.only_after_end = only_after_end
+        self.guards_earlier_copy = False
         self.program, self.container, self.folders = docker, container, folders
         self.volumes = os.path.join(self.docker("info", "--format", "{{.DockerRootDir}}"), "volumes")
         self.note = os.path.join(self.volumes, os.pardir, f"everswarm-copy-{container}")
@@ -114,7 +115,8 @@ class CopyOut:
             raise CopyFailed(f"the name {volume} is reserved for a disk")
         if os.path.isdir(data) and os.listdir(data):
             # An earlier attempt may have the only copy of another container's data.
-            aside = self.docker("volume", "create", f"{volume}.before-disk-{int(time.time())}")
+            label = ["--label", SAVED] if self.guards_earlier_copy else []
+            aside = self.docker("volume", "create", f"{volume}.before-disk-{int(time.time())}", *label)
             os.rename(data, os.path.join(self.volumes, aside, "_data"))
             os.mkdir(data)
         # The label keeps a refresh from deleting the volume before its data has a disk.
@@ -202,6 +204,7 @@ def copy_out(request: dict[str, Any], docker: str) -> Any:
     """Returns how far the work is: `copying`, `copied`, `done` or `failed`."""
     try:
         job = CopyOut(docker, request["container"], request["folders"], request.get("onlyAfterEnd", False))
+        job.guards_earlier_copy = request.get("guardsEarlierCopy", False)
         if request["start"]:
             job.start()
         return job.state()

@@ -48,3 +48,26 @@ it('copies the files that a task writes into memory while it shuts down', { skip
   assert.deepEqual(readdirSync(data), ['early', 'late']);
   assert.deepEqual([readFileSync(join(data, 'late'), 'utf8'), statSync(data).mode & 0o777], ['late\n', 0o770]);
 });
+
+const SECOND_SAVE = `
+import os, sys
+from everswarm.session.copy_out import CopyOut, copy_out
+top = sys.argv[1]
+def docker(_, *words):
+    if words[0] == "info":
+        return top
+    print(*words[2:])
+    os.makedirs(f"{top}/volumes/{words[2]}/_data", exist_ok=True)
+    return words[2]
+CopyOut.docker, CopyOut.start, CopyOut.state = docker, lambda job: job.create("kept"), lambda _: None
+os.makedirs(f"{top}/volumes/kept/_data/earlier")
+copy_out({"container": "task", "folders": {}, "start": True, "guardsEarlierCopy": True}, "docker")
+`;
+
+it('lets a refresh wait for the files of an earlier save, which has got no disk', () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'everswarm-copy-'));
+  const options = { cwd: join(import.meta.dirname, '../../../templates'), encoding: 'utf8' } as const;
+  const created = execFileSync('python3', ['-B', '-c', SECOND_SAVE, folder.path], options);
+  const aside = /^(kept\.before-disk-\d+) --label everswarm\.saved$/m.exec(created)?.[1] ?? assert.fail(created);
+  assert.deepEqual(readdirSync(join(folder.path, 'volumes', aside, '_data')), ['earlier']);
+});

@@ -107,7 +107,7 @@ async function beginCopy({ operator, clock }: Saver, save: NamedSave): Promise<s
   const { machine, container, paths, keepsContainer } = save;
   if (paths.includes('/')) return 'no disk can hold the folder /';
   const folders = Object.fromEntries(save.folders.map(({ volume, path }) => [volume, path]));
-  const copy = () => awaitCopy(operator, { machine, container, folders, onlyAfterEnd: keepsContainer }, 'copied');
+  const copy = () => awaitCopy(operator, { machine, container, folders, onlyAfterEnd: keepsContainer, guardsEarlierCopy: true }, 'copied');
   const result = await resultOrError(clock, copy, keepsContainer ? SIDE_WORK_MS : undefined);
   return result instanceof Error ? result.message : result;
 }
@@ -147,7 +147,8 @@ async function orderDisk(
       `Run \`everswarm volumes keep ${volume} --from ${machine}\` soon, because the volume is lost with its machine`;
     person.tell({ kind: 'warnings', warnings: [warning] });
   }
-  person.tell(paragraph(`The ${files} are saved in ${volume}. ${describeWayBack(save, folder)}.`));
+  const condition = result instanceof Error ? ' That volume needs its disk first.' : '';
+  person.tell(paragraph(`The ${files} are saved in ${volume}.${condition} ${describeWayBack(save, folder)}.`));
 }
 
 function describeWayBack(save: DataSave, { path, volume, hasUsualName }: SavedFolder): string {

@@ -245,9 +245,12 @@ describe('data without a disk in a rollback, an undo or `remove`', () => {
   });
 
   it('stays in a local volume until the printed command has run, if the role may only deploy', async () => {
-    const { run, put, has } = await openWithTwoReleases();
+    const { run, put, has, world } = await openWithTwoReleases();
     put('web', UPLOAD);
+    const copies = watchCopies(world);
     const { said } = await run(0, 'rollback shop', undefined, { changeOperator: withoutDiskOrders });
+    assert.match(said, /needs its disk first/);
+    assert.equal(copies[0]?.guardsEarlierCopy, true);
     for (const [command] of said.matchAll(/volumes keep [^`]+/g)) await run(0, command);
     assert.ok(has('web', UPLOAD));
   });
