@@ -8,7 +8,12 @@ import { containerOf, imageOf, mountsOf, type ServiceSpec } from '../../docker/s
  * rename often comes with a new version, and all images that `deploy` builds share one repository.
  */
 export function runsSameProgram(one: ServiceSpec, other: ServiceSpec): boolean {
-  return isDeepStrictEqual(describeProgram(one), describeProgram(other));
+  const { variables = [], ...program } = describeProgram(one);
+  const { variables: otherVariables = [], ...otherProgram } = describeProgram(other);
+  const [first, second] = [new Set(variables), new Set(otherVariables)];
+  // A new version often adds or drops a variable. But a service without variables resembles no service that has some.
+  const isExtended = !first.isDisjointFrom(second) && (first.isSubsetOf(second) || first.isSupersetOf(second));
+  return isDeepStrictEqual(program, otherProgram) && (isExtended || first.size + second.size === 0);
 }
 
 function describeProgram(spec: ServiceSpec) {
@@ -17,6 +22,6 @@ function describeProgram(spec: ServiceSpec) {
   const words = [...entrypoint, ...command];
   if (words.length > 0) return { repository, words };
   // Without a command, only the settings tell two uses of an image apart, such as two web servers.
-  const variables = containerOf(spec).Env?.toSorted() ?? [];
+  const variables = containerOf(spec).Env ?? [];
   return { repository, variables, volumes: mountsOf(spec).map(({ Source, Target }) => `${Source}:${Target}`) };
 }
