@@ -42,6 +42,6 @@ export function describeSaving(name: string, risks: readonly DataRisk[]): string
 export function describeStoppedContainer({ machine, container }: Pick<DataSave, 'machine' | 'container'>): string {
   return (
     'The machine keeps the stopped container until its task has been replaced four more times. To get its files, run ' +
-    `\`docker cp ${container.slice(0, 12)}:PATH .\` in \`everswarm machine shell ${printableLine(machine)}\``
+    `\`sudo docker cp ${container.slice(0, 12)}:PATH .\` in \`everswarm machine shell ${printableLine(machine)}\``
   );
 }

@@ -118,7 +118,7 @@ describe("a machine that doesn't answer the search for data", () => {
     const { said } = await run(2, DEPLOY, shop('app:2'));
     assert.ok(has('web', DATABASE));
     await run(0, `${DEPLOY} ${/--skip [^`]+/.exec(said)}`, shop('app:2'));
-    assert.match((await run(0, DEPLOY, shop('app:3'))).warnings, /did not answer.*`docker cp c0/);
+    assert.match((await run(0, DEPLOY, shop('app:3'))).warnings, /did not answer.*`sudo docker cp c0/);
   });
 
   it('is asked a second time', async () => {
@@ -237,7 +237,7 @@ describe('data without a disk in a rollback, an undo or `remove`', () => {
     for (const name of ['web', 'api']) put(name, UPLOAD);
     watchCopies(world, { state: 'failed', why: 'no space left on device' });
     const { said } = await run(3, 'rollback shop');
-    assert.match(said, /shop_web: .*no space left.*`docker cp c0.*api stays as it is/s);
+    assert.match(said, /shop_web: .*no space left.*`sudo docker cp c0.*api stays as it is/s);
     assert.deepEqual([imageOf('web'), has('api', UPLOAD)], ['app:1', true]);
     const refusal = await run(1, 'remove shop');
     assert.ok(has('api', UPLOAD));
@@ -274,7 +274,7 @@ describe('data without a disk in a rollback, an undo or `remove`', () => {
     put('api', DATABASE);
     await run(2, DEPLOY, files('app:3'));
     world.swarm.engines.silent.add(WORKER);
-    assert.match((await run(3, 'rollback shop')).said, /web may have data there.*`docker cp c0/);
+    assert.match((await run(3, 'rollback shop')).said, /web may have data there.*`sudo docker cp c0/);
     const { said } = await run(1, 'remove shop');
     assert.deepEqual([imageOf('web'), has('api', DATABASE)], ['app:1', true]);
     await run(0, `remove shop ${/--skip [^`]+/.exec(said)}`);
