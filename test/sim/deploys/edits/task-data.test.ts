@@ -223,6 +223,15 @@ describe('data without a disk in a rollback, an undo or `remove`', () => {
     assert.ok(copies.every(({ onlyAfterEnd }) => !onlyAfterEnd));
   });
 
+  it('is copied at once if the rollback removes a replica, whose container Swarm deletes', async () => {
+    const { run, put, world } = await openCluster();
+    for (const scale of [1, 2]) await run(0, DEPLOY, shop(`app:${scale}`, { scale }));
+    put('web', UPLOAD);
+    const copies = watchCopies(world);
+    await run(0, 'rollback shop');
+    assert.equal(copies[0]?.onlyAfterEnd, false);
+  });
+
   it('asks no machine for a copy if no task has any', async () => {
     const { run, world } = await openWithTwoReleases();
     const copies = watchCopies(world);

@@ -7,10 +7,11 @@ import { planWeb, web } from './planning.ts';
 function createService(tag: string, settings: Parameters<typeof web>[0] = {}) {
   let current: ServiceSpec | undefined;
   let builds = 0;
-  return async (policy?: string, { image = tag, build = ++builds, variable = 'A=1' } = {}) => {
+  return async (policy?: string, { image = tag, build = ++builds, variable = 'A=1', more = {} } = {}) => {
     const spec = web({
       'Container.Image': `${image.split('@')[0]}@sha256:${build}`,
       ...settings,
+      ...more,
       'Container.Env': [variable],
       'TaskTemplate.Placement.Platforms': [
         { Architecture: 'arm64', OS: 'linux' },
@@ -63,6 +64,12 @@ describe('a tag that has moved', () => {
       assert.equal((await deploy()).build, isKept ? 1 : 2);
     });
   }
+
+  it('is withheld from a database whose folder only the running service mounts', async () => {
+    const deploy = createService('acme/vectors:1');
+    await deploy(undefined, { more: { 'Container.Mounts': [{ Type: 'volume', Target: '/var/lib/mysql' }] } });
+    assert.equal((await deploy()).build, 1);
+  });
 
   it('is withheld from a service that was created with the line, and each way to get it works', async () => {
     const deploy = createService('app:1');
