@@ -29,6 +29,14 @@ describe('a new service without `restart` that exits with 0', () => {
     assert.equal(await countRuns(), 1);
   });
 
+  it("is named in each release whose new image doesn't run", async () => {
+    const { files, run } = await deploySeed('image: "seed:1"');
+    for (const version of [2, 3]) {
+      files.set('compose.yaml', composeWith(1, `image: "seed:${version}"`));
+      assert.match((await run('deploy shop')).text, /seed has exited with 0/);
+    }
+  });
+
   it('is awaited if it takes a while, and runs again with the advised `restart`', async () => {
     const { files, prepare, countRuns } = await deploySeed('image: "seed:1-takes-20s"');
     assert.equal(await countRuns(), 1);

@@ -2,7 +2,7 @@ import { noteText, remark } from '../../../base/text/remarks.ts';
 import type { RunOnceWish } from '../../compose/order/once.ts';
 import { ONCE_LABEL } from '../../compose/order/once.ts';
 import { fieldAt, isNothing } from '../../compose/values/tree.ts';
-import { type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
+import { imageOf, type RestartPolicy, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
 import {
   describeFinishedService,
@@ -15,7 +15,7 @@ import {
 } from '../../swarm/specs/condition.ts';
 import { isScheduled } from '../../swarm/specs/job-template.ts';
 import { changesSpecPart, type ServiceDefault } from '../defaults.ts';
-import { asLine, asNote } from '../findings.ts';
+import { asLine, asNews, asNote } from '../findings.ts';
 import { isDeployment, type PlannedService, type RuleResult, type ServiceRule } from '../rule.ts';
 
 const POLICY = ['TaskTemplate', 'RestartPolicy'] as const;
@@ -68,7 +68,9 @@ export const keepEnded: ServiceRule = ({ name, spec, current }, context) => {
   if (!isMarkedAsFinished(current) || isFinishedSeed(current)) return {};
   if (!isDeployment(context)) return { spec: markAsFinished(spec) };
   if (!context.results.order?.mayEnd?.has(name)) return {};
-  return { spec: markAsFinished(spec), findings: [asNote(describeFinishedService(name))] };
+  // An ordinary note is shown only once, but each new image may bring a migration that then doesn't run.
+  const asFinding = imageOf(spec) === imageOf(current) ? asNote : asNews;
+  return { spec: markAsFinished(spec), findings: [asFinding(describeFinishedService(name))] };
 };
 
 /** A seed that the controller has scaled to 0 runs again only if its task changes, as it would with its replica. */
