@@ -40,7 +40,7 @@ export function createDatabaseMover(deployment: DeployContext, { skip, timeout }
     const places = folders.join(' and ');
     person.tell(`The database in ${places} has no disk. It first moves to one, so that its service returns with it.`);
     try {
-      // Without this check, a role that may only deploy would be denied when the container is frozen already.
+      // Without this check, a role that may only deploy would be denied only after the container had been frozen.
       await refuseWithoutOrders(operator);
       // The rollback doesn't wait for the disk, so that the other services return meanwhile.
       await keepVolume(deployment, { operands: folders, skip, waits: false, timeout });

@@ -44,7 +44,7 @@ export function findUnlistedData(
   const { id, logicalId = id } = disruption.instance;
   const { machines, workloads } = cluster.observation.impact ?? {};
   const { taskData = [], saved = [] } = machines?.get(id)?.copies ?? {};
-  // In a cluster with one machine, the task has nowhere else to start, so it finds a folder again that survives.
+  // In a cluster with one machine, the task has nowhere else to start, so it finds its data again on the EBS volume.
   const isFoundAgain = ({ source }: TaskDataSeen) =>
     source !== undefined && isBelow(DOCKER_FOLDER, source) && cluster.machines.length === 1 && !losesOwnDisk;
   // Without the managers' list of services, nothing says that the data may be lost.

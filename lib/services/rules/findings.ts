@@ -124,7 +124,7 @@ export interface Objection extends FindingOrigin {
   readonly reason?: string;
   /** The volumes that `--skip` must name before a rollback returns the service. @default none */
   readonly keptVolumes?: readonly string[];
-  /** The operands with which `volumes keep` alone would end the objection. @default it can't */
+  /** The operands with which `volumes keep` alone would end the objection. @default that command isn't enough */
   readonly folders?: readonly string[] | undefined;
   /** The image has code in one of these folders, which the folder's disk would hide. @default false */
   readonly hidesCode?: boolean;

@@ -102,7 +102,7 @@ function nameVolumes(saves: readonly DataSave[], facts: VolumeFacts): readonly N
   });
 }
 
-/** @returns why the files can't be copied; `undefined` if the machine has copied them, or will when the task has ended */
+/** @returns why the files can't be copied; `undefined` if the machine has copied them, or will do so after the task */
 async function beginCopy({ operator, clock }: Saver, save: NamedSave): Promise<string | undefined> {
   const { machine, container, paths, keepsContainer } = save;
   if (paths.includes('/')) return 'no disk can hold the folder /';

@@ -22,7 +22,7 @@ export interface RepeatableRestore extends Pick<RestoreRequest, 'volume' | 'back
   readonly hasUnseenEnd?: boolean;
 }
 
-/** The name of the event which records that a command has ended with the news that its restore is done or ordered. */
+/** The name of the event which records that a `volumes restore` has ended normally, and was not interrupted. */
 const SEEN_END = 'restore-reported';
 /** After this time, a command is a new request even if nobody has seen the previous restore end. */
 const MAX_RETRY_DELAY = DAY;

@@ -35,7 +35,7 @@ export interface DataRisk {
   readonly parts: readonly string[];
   /** The path of the mount that holds the data, or `/` if the data is in the container's own file system. */
   readonly place: string;
-  /** False for what its program gets again by itself, such as Traefik's certificates. That only causes a warning. */
+  /** False for files that their program can get again, such as Traefik's certificates, whose loss only gets a warning. */
   readonly isGuarded: boolean;
   readonly isDatabase: boolean;
   /** The code of the image that a disk at the folder would hide. @default none */

@@ -33,7 +33,7 @@ export function objectToLocalVolumes(
     const users = findServicesMounting(services.written, volume);
     const writer = users.find((user) => writesData(user, volumeMountOf(user, volume), users.length > 1));
     const crowded = users.find(({ multiTaskConflict }) => multiTaskConflict !== undefined);
-    // Only one of the volume's services reports it, and that is the one whose replicas are in the way, if there is one.
+    // A volume gets only one objection. It names the service whose replicas prevent a disk, or else the first writer.
     if (!isNew || writer === undefined || (crowded ?? writer) !== service) return [];
 
     const { key, value } = VOLUME_LABELS.disposable;

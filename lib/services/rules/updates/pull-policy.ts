@@ -27,7 +27,7 @@ export function withholdMovedImage(service: PlannedService, results: Translation
 function keepsImage({ name, spec, current = spec }: PlannedService, results: TranslationResults): boolean {
   if (results.alwaysPulled?.has(name)) return false;
   const isJob = results.order?.once.get(name)?.isAwaited === true || isScheduled(spec);
-  // Only the running spec has the disks that `deploy` adds by itself.
+  // The running spec counts too, because the Compose files lack the disks that `deploy` has added by itself.
   if (!isJob && [spec, current].some(runsDatabaseOrBroker)) return true;
   return results.pulledIfMissing?.has(name) === true && isMarked(current) && !isLatest(spec);
 }
