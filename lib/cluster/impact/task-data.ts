@@ -49,7 +49,9 @@ export function findUnlistedData(
     source !== undefined && isBelow(DOCKER_FOLDER, source) && cluster.machines.length === 1 && !losesOwnDisk;
   // Without the managers' list of services, nothing says that the data may be lost.
   const isNeeded = (data: TaskDataSeen) => workloads?.services.some((service) => needsData(service, data)) ?? true;
-  const inTasks = taskData.filter((data) => isNeeded(data) && !isFoundAgain(data)).map((data) => describeTaskData(data, logicalId));
+  const inTasks = taskData
+    .filter((data) => isNeeded(data) && !isFoundAgain(data))
+    .map((data) => describeTaskData(data, logicalId));
   const inSavedVolumes = (losesOwnDisk ? saved : []).map(
     (volume): UnlistedData => ({ volume, services: [], place: { kind: 'saved', machine: logicalId } }),
   );
@@ -64,9 +66,16 @@ function needsData(workload: WorkloadSeen, { service, file, stoppedContainer }: 
   return name === service && mode === 'replicated' && !hasEnded && !disposablePaths.some((path) => isBelow(path, file));
 }
 
-function describeTaskData({ service, path, source, stoppedContainer: container }: TaskDataSeen, machine: string): UnlistedData {
+function describeTaskData(
+  { service, path, source, stoppedContainer: container }: TaskDataSeen,
+  machine: string,
+): UnlistedData {
   if (container !== undefined)
-    return { volume: `${container}:${path}`, services: [service], place: { kind: 'stopped-task', path, container, machine } };
+    return {
+      volume: `${container}:${path}`,
+      services: [service],
+      place: { kind: 'stopped-task', path, container, machine },
+    };
   const place: DataPlace = source === undefined ? { kind: 'task', path } : { kind: 'machine-folder', folder: source };
   return { volume: `${service}:${path}`, services: [service], place };
 }

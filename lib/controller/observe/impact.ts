@@ -122,7 +122,10 @@ const TASK_DATA = z.object({
   path: PATH,
   file: PATH,
   source: PATH.transform((one) => one || undefined),
-  stoppedContainer: z.string().regex(/^[0-9a-f]{12}$/).optional(),
+  stoppedContainer: z
+    .string()
+    .regex(/^[0-9a-f]{12}$/)
+    .optional(),
 });
 const COPY_ENTRY = z.union([
   z.object({ volume: VOLUME }),

@@ -56,7 +56,11 @@ async function exchangeFinds(
     ),
   );
   if (found.length > 0) {
-    const all = [...found, ...completed.flatMap(({ foundBefore = [] }) => foundBefore), ...left.map(({ folder }) => folder)];
+    const all = [
+      ...found,
+      ...completed.flatMap(({ foundBefore = [] }) => foundBefore),
+      ...left.map(({ folder }) => folder),
+    ];
     await lookups.rememberFoundData(service, all.slice(0, MAX_FOLDERS));
   }
   return { completed, left };

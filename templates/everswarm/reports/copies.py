@@ -39,7 +39,7 @@ def is_stopped(listed: Json) -> bool:
 
 
 def find_left_data(container: Json, docker_directory: str, disposable: tuple[str, str]) -> list[Json]:
-    """Finds the data that only a stopped container has, as after a crash, or after a release that couldn't search it."""
+    """Finds the data that only a stopped container has, as after a crash or a release that couldn't search it."""
     is_recent = time.time() - seconds(container["State"]["FinishedAt"]) < STOPPED_SECONDS
     # session/copy_out.py writes this file when it copies a container's data to volumes.
     copy = load_json(f"{docker_directory}/everswarm-copy-{container['Id']}", {})

@@ -39,9 +39,15 @@ describe('a renamed service', () => {
   it('is refused without a command if it only gains a variable, but not if a variable has another value', async () => {
     const compose = (name: string, variables: string) =>
       `services:\n  ${name}: { image: "app:1", restart: always, environment: [${variables}] }\n`;
-    const { prepare, run, files } = await createShop({ isDeployed: false, compose: () => compose('beat', 'ROLE=beat') });
+    const { prepare, run, files } = await createShop({
+      isDeployed: false,
+      compose: () => compose('beat', 'ROLE=beat'),
+    });
     await prepare('deploy shop');
-    for (const [variables, exit] of [['ROLE=beat, LEVEL=info', 2], ['ROLE=mail', 0]] as const) {
+    for (const [variables, exit] of [
+      ['ROLE=beat, LEVEL=info', 2],
+      ['ROLE=mail', 0],
+    ] as const) {
       files.set('compose.yaml', compose('scheduler', variables));
       assert.equal((await run('deploy shop')).exit, exit);
     }

@@ -210,7 +210,10 @@ describe("impact's search for a task's data", () => {
   const ID = 'ab'.repeat(32);
 
   /** The task's files lie below `layer`, `image`, `volume` (anonymous, at /data) and `folder` (bound to /db). */
-  async function search(files: Record<string, string>, { startedAgo = 3_600_000, isWritable = true, stoppedAgo = 0 } = {}) {
+  async function search(
+    files: Record<string, string>,
+    { startedAgo = 3_600_000, isWritable = true, stoppedAgo = 0 } = {},
+  ) {
     const answers = new Map<string, EngineAnswer>();
     await using made = await createMachine(answers);
     const at = (folder: string) => join(made.machine.directory, folder);
@@ -231,10 +234,18 @@ describe("impact's search for a task's data", () => {
     };
     answers.set('/volumes', [200, { Volumes: [] }]).set('/info', [200, { DockerRootDir: at('docker') }]);
     const State = stoppedAgo === 0 ? 'running' : 'exited';
-    answers.set('/containers/json?all=1', [200, [{ Id: ID, State, Labels: { 'com.docker.swarm.service.name': 'shop_web' } }]]);
+    answers.set('/containers/json?all=1', [
+      200,
+      [{ Id: ID, State, Labels: { 'com.docker.swarm.service.name': 'shop_web' } }],
+    ]);
     answers.set(`/containers/${ID}/json`, [200, container]);
     const { taskData = [] } = parseCopies(await made.report('copies'), ME) ?? assert.fail();
-    return taskData.map(({ service, path, source, stoppedContainer }) => `${stoppedContainer ?? service}:${path}${source ? ' on the machine' : ''}`).sort();
+    return taskData
+      .map(
+        ({ service, path, source, stoppedContainer }) =>
+          `${stoppedContainer ?? service}:${path}${source ? ' on the machine' : ''}`,
+      )
+      .sort();
   }
 
   it('finds data outside all mounts, in an anonymous volume, and in a folder of the machine', async () => {

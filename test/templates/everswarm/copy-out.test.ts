@@ -43,14 +43,20 @@ print(open(job.note).read())
 function checkCopy(onlyAfterEnd: boolean): void {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'everswarm-copy-'));
   const options = { cwd: join(import.meta.dirname, '../../../templates'), encoding: 'utf8' } as const;
-  const note = execFileSync('unshare', [...NAMESPACE, 'python3', '-B', '-c', STORY, folder.path, `${onlyAfterEnd}`], options);
+  const note = execFileSync(
+    'unshare',
+    [...NAMESPACE, 'python3', '-B', '-c', STORY, folder.path, `${onlyAfterEnd}`],
+    options,
+  );
   assert.deepEqual(JSON.parse(note), { state: 'done', why: '' });
   const data = join(folder.path, 'volumes/kept/_data');
   assert.deepEqual(readdirSync(data), ['early', 'late']);
   assert.deepEqual([readFileSync(join(data, 'late'), 'utf8'), statSync(data).mode & 0o777], ['late\n', 0o770]);
 }
 
-it('copies the files that a task writes into memory while it shuts down', { skip: lacksNamespaces }, () => checkCopy(false));
+it('copies the files that a task writes into memory while it shuts down', { skip: lacksNamespaces }, () =>
+  checkCopy(false),
+);
 
 it('copies the files after their task has ended, for a rollback', { skip: lacksNamespaces }, () => checkCopy(true));
 

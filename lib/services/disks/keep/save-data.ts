@@ -107,7 +107,12 @@ async function beginCopy({ operator, clock }: Saver, save: NamedSave): Promise<s
   const { machine, container, paths, keepsContainer } = save;
   if (paths.includes('/')) return 'no disk can hold the folder /';
   const folders = Object.fromEntries(save.folders.map(({ volume, path }) => [volume, path]));
-  const copy = () => awaitCopy(operator, { machine, container, folders, onlyAfterEnd: keepsContainer, guardsEarlierCopy: true }, 'copied');
+  const copy = () =>
+    awaitCopy(
+      operator,
+      { machine, container, folders, onlyAfterEnd: keepsContainer, guardsEarlierCopy: true },
+      'copied',
+    );
   const result = await resultOrError(clock, copy, keepsContainer ? SIDE_WORK_MS : undefined);
   return result instanceof Error ? result.message : result;
 }

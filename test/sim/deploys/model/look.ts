@@ -3,7 +3,16 @@ import * as z from 'zod';
 import type { InspectedImage } from '../../../../lib/services/compose/mounts/evidence/image.ts';
 import { SIGNS } from '../../../../lib/services/compose/mounts/evidence/signs.ts';
 import type { ContainerSeen, MountedFile, WrittenFile } from '../../../../lib/services/swarm/answers.ts';
-import { type Container, foldersOf, isAsAtStart, isInside, type Mounted, mountFor, pathsIn, read } from './container.ts';
+import {
+  type Container,
+  foldersOf,
+  isAsAtStart,
+  isInside,
+  type Mounted,
+  mountFor,
+  pathsIn,
+  read,
+} from './container.ts';
 import type { Image } from './images.ts';
 import type { Swarm } from './swarm.ts';
 

@@ -373,7 +373,10 @@ describe('data that is in no named volume', () => {
 
   it('keeps a machine with a stopped container, unless the whole service has ended, as a migration does', () => {
     const taskData = [{ ...UPLOAD, stoppedContainer: 'c0ffeec0ffee' }];
-    assert.match(judgeData({ taskData }, terminate(W1)), /docker cp c0ffeec0ffee:\/app\/uploads .*docker rm c0ffeec0ffee/);
+    assert.match(
+      judgeData({ taskData }, terminate(W1)),
+      /docker cp c0ffeec0ffee:\/app\/uploads .*docker rm c0ffeec0ffee/,
+    );
     assert.equal(judgeData({ taskData }, terminate(W1), { runsOn: [] }), 'allowed');
   });
 
