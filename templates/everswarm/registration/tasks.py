@@ -135,7 +135,7 @@ class Service:
         self.write(spec)
 
     def mark_as_finished(self) -> None:
-        """Scales the service to 0, because a new leader could repeat it otherwise, and so would a new restart policy."""
+        """Scales the service to 0, because a new leader could repeat it, and so would a new restart policy."""
         labels = {**labels_of(self.listed), FINISHED: "true"}
         self.write({**self.listed["Spec"], "Labels": labels, "Mode": {"Replicated": {"Replicas": 0}}})
 
