@@ -119,4 +119,5 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   48: { tests: ['a variable that had a value', 'a plan that reads other files than the running release'] },
   49: { tests: ['is rolled back before Docker stops its unhealthy task'] },
   50: { tests: ['the migration of a release that was rolled back', 'gets new code only after the migration'] },
+  51: { tests: ['leaves a working site on the new code after a migration', 'goes forward again if it breaks a URL'] },
 };

@@ -29,7 +29,6 @@ import { adviseAfterDeploy } from './release/ending/next-steps.ts';
 import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
-import { prepareUndo } from './rollback.ts';
 import { ruleOnWarnings } from './rules/effects.ts';
 import type { ReleaseMetadata } from './swarm/about.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
@@ -37,6 +36,7 @@ import { findRunningDeployment } from './swarm/history.ts';
 import { withAnyManager } from './swarm/session.ts';
 import { readSpecs } from './swarm/stack-state.ts';
 import { WriteLog } from './swarm/write-log.ts';
+import { prepareUndo } from './undo.ts';
 import { judgeRelease } from './verdict/judge-stack.ts';
 import { probeVersion } from './verdict/probe-version.ts';
 import { withWorkingPages } from './verdict/working-pages.ts';
@@ -70,7 +70,7 @@ async function askAndApply(deployment: DeployContext, options: SecretsOptions): 
   const moveData = createDataMover(deployment, options);
   const planned = await planAskAndLock(deployment, planAndVisit, { question, timeout, moveData });
   using release = holdRelease(deployment, planned, {
-    undo: options.undoes ? prepareUndo(deployment, planned, options) : undefined,
+    chooseUndo: prepareUndo(deployment, planned, options),
     advise: (failure, writes) => adviseAfterDeploy(failure, { stack, writes }, { canRollBack: true, offers: [] }),
   });
   return await carryOut(release.locked, planned, options).then(release.end, release.fail);

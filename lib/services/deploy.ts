@@ -28,9 +28,9 @@ import { planAskAndLock } from './release/lock.ts';
 import { releaseFiles } from './release/release.ts';
 import { rememberPlan, tagDisksOfPlan } from './release/remember-stack.ts';
 import { endSetback } from './release/setback.ts';
-import { prepareUndo } from './rollback.ts';
 import { INVENTORY_REQUEST, releasesRequest, stateRequest } from './swarm/manager.ts';
 import { WriteLog } from './swarm/write-log.ts';
+import { prepareUndo } from './undo.ts';
 import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
 import { readWayBack, tellLateWarnings } from './verdict/advice.ts';
 import { probeVersion } from './verdict/probe-version.ts';
@@ -131,7 +131,7 @@ function prepareForFailure(
   options: DeployOptions,
 ): FailureResponse {
   return {
-    undo: options.undoes ? prepareUndo(deployment, planned, options) : undefined,
+    chooseUndo: prepareUndo(deployment, planned, options),
     async advise(failure, writes) {
       const wayBack = await readWayBack(deployment, planned, failure);
       return adviseAfterDeploy(failure, { stack: planned.plan.stack, writes }, wayBack);

@@ -1,5 +1,3 @@
-import { isAwsError } from '../aws/errors.ts';
-import { OperateError } from '../operate/errors.ts';
 import { saveDataOfTasks, saveDataOrRefuse } from './disks/keep/save-data.ts';
 import { nameOf, type ServiceSpec, shortName } from './docker/service-spec.ts';
 import { withNamedNetworks } from './docker/spec-parts.ts';
@@ -7,7 +5,6 @@ import { isRestoreDue } from './model/data-return.ts';
 import type { DeployOptions, WaitOptions } from './model/options.ts';
 import type { DeployOutcome } from './model/outcome.ts';
 import { type AccessOptions, createPlanIntent, type PlanCommand, withIntent } from './model/plan-input.ts';
-import type { NextRelease, PlannedDeployment } from './model/planned.ts';
 import { type DeployContext, type DeployTools, openDeployment } from './model/tools.ts';
 import { createDatabaseMover } from './move-data.ts';
 import { createNextRelease } from './plan/next-release.ts';
@@ -28,22 +25,14 @@ import {
   suggestFurtherRollback,
   type TargetChoice,
 } from './plan/rollback/target.ts';
-import { type FailedWrites, findUndoScope } from './plan/rollback/undo-scope.ts';
+import { findFirstRunOf, type UndoScope } from './plan/rollback/undo-scope.ts';
 import { warnOfUnknownVersions } from './plan/rollback/unknown-versions.ts';
 import { readUnservedVolumes } from './plan/rollback/unserved-disks.ts';
 import { listServicesToStop, refuseDuringRestore, warnOfOtherUnfinishedRestore } from './plan/stopped-for-restore.ts';
 import { describeLockHolder } from './release/await-turn.ts';
 import { cancelWaitingMigrations } from './release/cancel-migrations.ts';
 import { type FailureResponse, holdRelease, tellIfUnchanged } from './release/ending/end-command.ts';
-import {
-  adviseAfterRollback,
-  adviseAfterUndo,
-  type CommandFailure,
-  type JudgedFailure,
-  type UndoResult,
-  withSkipFlags,
-} from './release/ending/next-steps.ts';
-import type { StartedCode } from './release/ending/started-code.ts';
+import { adviseAfterRollback, type JudgedFailure, withSkipFlags } from './release/ending/next-steps.ts';
 import { planAskAndLock } from './release/lock.ts';
 import { releaseWithoutFiles } from './release/release.ts';
 import { rememberPlan } from './release/remember-stack.ts';
@@ -51,10 +40,8 @@ import { finishAfterRestore, restoreData } from './release/restore/restore-data.
 import { ruleOnWarnings } from './rules/effects.ts';
 import { hasAddress } from './swarm/addressed-service.ts';
 import { numberReleases } from './swarm/history.ts';
-import { underLock } from './swarm/manager.ts';
 import { withAnyManager } from './swarm/session.ts';
-import { SessionError } from './swarm/session-steps.ts';
-import { listServiceChanges, WriteLog } from './swarm/write-log.ts';
+import { WriteLog } from './swarm/write-log.ts';
 import { judgeAndAdmitRanges } from './verdict/admit-ranges.ts';
 import { judgeReturn } from './verdict/judge-return.ts';
 import { probeVersion } from './verdict/probe-version.ts';
@@ -94,88 +81,30 @@ async function askAndReturn(tools: DeployTools, writes: WriteLog, options: Rollb
 }
 
 /**
- * Prepares the automatic rollback (the undo) that `deploy --rollback` runs if the deployment fails.
- * @returns the function that runs the undo; `undefined` if the deployment has no new version that an undo could take
- * back
- */
-export function prepareUndo(
-  connected: DeployContext,
-  { release, plan: { before } }: Pick<PlannedDeployment, 'release' | 'plan'>,
-  { skip, timeout, isStrict }: Pick<DeployOptions, 'skip' | 'timeout' | 'isStrict'>,
-): FailureResponse['undo'] {
-  if (release === undefined || release.isTooLarge) return undefined;
-  if (release.about.isSame && release.about.continues === undefined) return undefined;
-  const options = { stack: release.stack, skip, timeout, isStrict, waits: true };
-  return (started) =>
-    undo(connected, { release, before, started, changes: listServiceChanges(connected.writes.entries) }, options);
-}
-
-/**
- * Automatically reverses the changes of this command's failed deployment, which still has the stack's lock. It doesn't
- * ask the user.
- */
-async function undo(
-  connected: DeployContext,
-  failed: FailedWrites & { readonly release: NextRelease; readonly started: StartedCode },
-  options: RollbackOptions,
-): Promise<UndoResult> {
-  const { person, session } = connected;
-  const { stack, timeout } = options;
-  const hasWritten = failed.changes.length > 0 || failed.release.about.continues !== undefined;
-  person.tell(
-    hasWritten ? `Rolling ${stack} back.` : `No service needs a rollback. Checking that ${stack} still works.`,
-  );
-  connected.operator.timeouts?.restart();
-  // The context for planning the automatic rollback: it confirms without asking, and works under the failed
-  // deployment's lock. So planning fails if another deployment has begun meanwhile.
-  const undoContext = {
-    ...connected,
-    session: underLock(session, failed.release),
-    person: { ...person, confirm: async () => {} },
-  };
-  let nextStepFacts: Pick<UndoResult, 'offers' | 'hasBetterTarget'> = { offers: [], hasBetterTarget: false };
-  try {
-    const { moveData, withAttempt } = createDatabaseMover(undoContext, options);
-    const makePlan = () => plan(undoContext, withAttempt(options), failed);
-    const planned = await planAskAndLock(undoContext, makePlan, { question: '', moveData, timeout });
-    nextStepFacts = { offers: planned.commands.offers, hasBetterTarget: planned.hasBetterTarget };
-    const advise = (failure: CommandFailure) =>
-      adviseAfterUndo({ ...failure, ...nextStepFacts }, stack, failed.started);
-    const outcome = await returnAndUnlock(connected, planned, { ...options, advise });
-    return { outcome, error: outcome.kind === 'stopped' ? outcome.error : undefined, ...nextStepFacts };
-  } catch (error) {
-    if (!(error instanceof OperateError || error instanceof SessionError || isAwsError(error))) throw error;
-    return { error, ...nextStepFacts };
-  }
-}
-
-/**
  * Plans a rollback. Planning may reveal whether a version whose result was never recorded works or fails. That can
  * change which release to return to, and then a second plan is made.
  */
 async function planWithVerdicts(deployment: DeployContext, options: RollbackOptions) {
-  const first = await plan(deployment, options);
+  const first = await planRollback(deployment, options);
   const { history, holder, now } = first.target;
   const optionsWithVerdicts = { ...options, found: first.found };
   const revisedTarget = chooseRollbackTarget({ ...now, kept: [...history] }, optionsWithVerdicts);
   return revisedTarget === undefined || revisedTarget.holder.number === holder.number
     ? first
-    : await plan(deployment, optionsWithVerdicts);
+    : await planRollback(deployment, optionsWithVerdicts);
 }
 
 /**
  * Chooses the release to return to, and plans the rollback.
- * @param failed for the automatic rollback of `deploy --rollback`: what the failed deployment, which is the newest
- * release, has written
+ * @param scope for the undo of a failed `deploy`, which is the newest release: what the undo changes
  */
-async function plan(deployment: DeployContext, options: RollbackOptions, failed?: FailedWrites) {
+export async function planRollback(deployment: DeployContext, options: RollbackOptions, scope?: UndoScope) {
   const { session, operator, newId } = deployment;
-  const isUndo = failed !== undefined;
-  const lastGood = await readRollbackTarget(session, options);
+  const isUndo = scope !== undefined;
+  const lastGood = await readRollbackTarget(session, { ...options, isUndo }, scope?.stored);
   const { stack, history, now } = lastGood;
   const [newest = lastGood.holder] = history;
-  const firstRun = history.find(({ number }) => number === newest.about?.continues) ?? newest;
-  const scope = failed && findUndoScope(failed, firstRun, firstRun !== newest);
+  const firstRun = findFirstRunOf(history) ?? newest;
   const target =
     scope === undefined ? lastGood : { ...lastGood, ...chooseUndoTarget(firstRun, lastGood), services: scope.services };
   const { holder } = target;
@@ -184,7 +113,13 @@ async function plan(deployment: DeployContext, options: RollbackOptions, failed?
   const addresses = target.services.some(({ spec }) => hasAddress(spec));
   const intent = createPlanIntent(choosePlanCommand(isUndo), { ...options, prune: true });
   const input = await readPlanInput(deployment, intent, { addresses, volumes: true });
-  const given = { input, replaced: scope?.replaced, stopsCode: isRestoreDue({ volumes }) };
+  const given = {
+    input,
+    replaced: scope?.replaced,
+    staying: scope?.staying,
+    hasMigrated: scope?.hasMigrated,
+    stopsCode: isRestoreDue({ volumes }),
+  };
   const found = await planAroundMigrations(deployment, target, given);
   refuseDuringRestore(found.before, input.cluster.volumes, restored);
   // The plan gets the list of releases that was read when the rollback's target was chosen, instead of a later list. If
@@ -322,9 +257,9 @@ async function planAroundMigrations(...[deployment, target, given]: Parameters<t
   };
 }
 
-type Planned = Awaited<ReturnType<typeof plan>>;
+type Planned = Awaited<ReturnType<typeof planRollback>>;
 
-async function returnAndUnlock(
+export async function returnAndUnlock(
   connected: DeployContext,
   planned: Planned,
   options: WaitOptions & Pick<FailureResponse, 'advise'>,

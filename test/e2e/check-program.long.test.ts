@@ -92,9 +92,10 @@ describe('a health check that lacks its program, on real engines', { skip: await
     assert.match(refusal, /can't run, because busybox\S* has no mysqladmin\./);
 
     const skip = /--skip [^`]+/.exec(refusal);
-    const outage = await expect(3, project, `deploy --rollback --timeout 70s ${skip}`);
+    const outage = await expect(3, project, `deploy --timeout 70s ${skip}`);
     assert.match(outage, /has been down for .*Its health check can't run, because the container has no mysqladmin/);
     assert.doesNotMatch(outage, /may still be starting|may be importing/);
+    await expect(0, project, 'rollback insist');
     assert.equal(await project.exec('db', 'echo up'), 'up');
   });
 });

@@ -66,7 +66,8 @@ describe('an app that migrates PostgreSQL while it starts', { skip: await unfitH
   }
 
   async function followLastResort(text: string): Promise<void> {
-    const advice = /Fix the cause.* may not start again.* loses the writes since \S+ everswarm (.*?shop_data)/;
+    const advice =
+      /(?:may not start again|Did the new version damage data).* loses the writes since \S+ everswarm (.*?shop_data)/;
     await expect(0, advice.exec(text)?.[1] ?? assert.fail(text));
   }
 
@@ -92,7 +93,7 @@ describe('an app that migrates PostgreSQL while it starts', { skip: await unfitH
 
   it('gets it back after a release that has migrated and then crashed', async () => {
     await commitVersion(DROP, 'misspelt');
-    await followLastResort(await expect(1, 'deploy --rollback'));
+    await followLastResort(await expect(1, 'deploy'));
     assert.equal(await askApp(), ADDRESS);
   });
 

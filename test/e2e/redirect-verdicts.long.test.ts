@@ -87,7 +87,9 @@ describe('sites that pass their health check, behind a load balancer with HTTPS'
   });
 
   it('without a rollback, the 500 and the loop are down, and the 401 and the 403 are not', async (test) => {
-    await Promise.all((['login', 'loop', 'empty'] as const).map((site) => deploy(site, 'changed', { code: 1 })));
+    await Promise.all(
+      (['login', 'loop', 'empty'] as const).map((site) => deploy(site, 'changed', { code: 1, flags: '--no-rollback' })),
+    );
     assert.match(await stage.ask({ host: hostOf('empty') }), /^403 /);
 
     const mails = () => stage.lab.services.sns.topics.subscriptions.mails.map(({ text }) => text).join('\n');

@@ -31,7 +31,7 @@ describe('failed releases on real engines', {
     await folder.write('back.yaml', shopWith('pruned'));
     await ends(0, 'deploy back -f back.yaml --yes', 'one');
     await folder.write('back.yaml', shopWith('added'));
-    await ends(1, 'deploy back -f back.yaml --yes --prune', 'bad');
+    await ends(1, 'deploy back -f back.yaml --yes --prune --no-rollback', 'bad');
     // Swarm itself remembers only one former spec of a service.
     await folder.write('back.yaml', shopWith('added').replace('[RELEASE]', '[RELEASE, MORE=1]'));
     await ends(0, 'deploy back -f back.yaml --yes --no-wait', 'bad');

@@ -143,10 +143,10 @@ describe('bad deployments on real engines', {
       await plainDeploy('checked', CHECKED);
       const old = await untilRuns('checked_web');
       assert.match(await ends(0, 'deploy checked -f checked.yaml'), /nothing to change/);
-      assert.match(await ends(1, 'deploy checked -f checked.yaml --yes', 'bad'), /Swarm rolled it back/);
+      assert.match(await ends(1, 'deploy checked -f checked.yaml --yes --no-rollback', 'bad'), /Swarm rolled it back/);
       await plainDeploy('checked', CHECKED, { release: 'bad' });
       await untilUpdate('checked_web', 'paused');
-      assert.match(await ends(1, 'deploy checked -f checked.yaml --yes', 'bad'), /tasks start again/);
+      assert.match(await ends(1, 'deploy checked -f checked.yaml --yes --no-rollback', 'bad'), /tasks start again/);
       assert.equal(await untilRuns('checked_web'), old);
       await ends(0, 'rollback checked --yes');
     });

@@ -77,8 +77,8 @@ describe('the verdicts on versions, on real engines', { skip: await unfitHost(),
     await ends(0, deploy('site'), '200');
     await ends(0, `${deploy('site')} --no-wait`, '202');
     await untilUpdate('site_web', 'completed');
-    await ends(3, `${deploy('site')} --timeout 90s`, '503');
-    await ends(1, deploy('site'), '500');
+    await ends(3, `${deploy('site')} --no-rollback --timeout 90s`, '503');
+    await ends(1, `${deploy('site')} --no-rollback`, '500');
     const facts = ['succeeded, served', 'not awaited, served', 'timed out, failed', 'failed, failed'];
     assert.deepEqual(await factsOf('site'), facts);
     await ends(0, 'rollback site --yes');
@@ -93,9 +93,11 @@ describe('the verdicts on versions, on real engines', { skip: await unfitHost(),
     assert.match(await ends(0, 'rollback hasty --yes'), /this skips release 2/);
     assert.equal(await variablesOf('hasty'), '[RELEASE=1]');
 
-    await kill(`${deploy('hasty')} --rollback`, /web: \d of 1 running/, 'bad');
-    await ends(3, `${deploy('hasty')} --rollback --timeout 90s`, 'bad');
-    assert.equal(await variablesOf('hasty'), '[RELEASE=1]', 'the repeated `deploy --rollback` has not returned');
+    await kill(deploy('hasty'), /web: \d of 1 running/, 'bad');
+    await ends(3, `${deploy('hasty')} --timeout 90s`, 'bad');
+    assert.equal(await variablesOf('hasty'), '[RELEASE=bad]', 'a version that is only slow was undone');
+    await ends(0, 'rollback hasty --yes');
+    assert.equal(await variablesOf('hasty'), '[RELEASE=1]');
   });
 
   it('keep the target, the data and the logs of a killed `rollback --earlier --restore`', async () => {

@@ -38,12 +38,12 @@ describe('the way back on real engines', { skip: await unfitHost() }, () => {
     await folder.write('good.yaml', site());
     await folder.write('bad.yaml', site(WITH_VOLUME));
     await ends(0, 'deploy site -f good.yaml --yes', 'one');
-    const undone = await ends(1, 'deploy site -f bad.yaml --yes --rollback', 'bad');
+    const undone = await ends(1, 'deploy site -f bad.yaml --yes', 'bad');
     t.diagnostic(undone);
     assert.match(undone, /stays\s+in\s+site_uploads/);
     await visit();
 
-    await ends(1, 'deploy site -f bad.yaml --yes', 'bad');
+    await ends(1, 'deploy site -f bad.yaml --yes --no-rollback', 'bad');
     assert.match(await ends(2, 'deploy site -f good.yaml --yes', 'one'), /everswarm\s+rollback\s+site/);
     await ends(0, 'rollback site --yes');
     await visit();

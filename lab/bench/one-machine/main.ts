@@ -88,7 +88,7 @@ const BREAK: Change = [
 async function breakSite(project: Project, outside: Outside): Promise<void> {
   progress.heading('Deploying a release that answers with 503');
   await edit(project, 'server.mjs', BREAK);
-  const failing = project.deploy();
+  const failing = project.deploy('--no-rollback');
   await progress.until('the site fails', 300, () =>
     outside.visit().then(
       () => undefined,
@@ -101,8 +101,8 @@ async function breakSite(project: Project, outside: Outside): Promise<void> {
   assert.match((await project.everswarm('status')).text, /a release of \S+ has failed.*status 503/);
   assert.equal((await project.everswarm('rollback', '--yes')).code, 0);
 
-  progress.heading('Deploying it with --rollback');
-  assert.match((await project.deploy('--rollback')).text, /status 503.*previous deployment runs again/);
+  progress.heading('Deploying it so that it is undone');
+  assert.match((await project.deploy()).text, /status 503.*previous deployment runs again/);
   await outside.visit();
   await project.git('revert', '--no-edit', 'HEAD');
 }

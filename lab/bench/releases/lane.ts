@@ -15,6 +15,10 @@ export interface Setting {
   readonly balancer: string;
   /** Without a tag. */
   readonly image: string;
+  /** More options for each `everswarm deploy` of a lane, such as `--no-rollback`. */
+  readonly flags: readonly string[];
+  /** Whether each bad version is also deployed with `docker stack deploy`. */
+  readonly comparesDocker: boolean;
 }
 
 /** How one command ended, and what clients saw meanwhile. */
@@ -35,7 +39,7 @@ export const AFTER_MS = 2_000;
 /** The client sends no request in its last moment. */
 const LAST_MS = 1_000;
 
-/** Two equal stacks. `everswarm deploy` changes one, and `docker stack deploy` on a manager the other. */
+/** A stack that `everswarm deploy` changes, and for a comparison an equal one for `docker stack deploy`. */
 export class Lane {
   readonly #setting: Setting;
   readonly #own: string;
@@ -52,12 +56,17 @@ export class Lane {
 
   /** Brings both stacks to a good version, and waits until they answer. */
   async reset(): Promise<void> {
-    const { progress, stage } = this.#setting;
+    const { progress, stage, comparesDocker } = this.#setting;
     // Docker first, because `everswarm deploy` wakes the controller for both addresses.
-    for (const deploy of [() => this.#docker(), ...(this.#isGood ? [] : [() => this.#everswarm()])]) {
+    for (const deploy of [
+      ...(comparesDocker ? [() => this.#docker()] : []),
+      ...(this.#isGood ? [] : [() => this.#everswarm()]),
+    ]) {
       const { code, output } = await deploy();
       if (code !== 0) throw new Error(`A good version ended with ${code}:\n${output}`);
     }
+    this.#isGood = true;
+    if (!comparesDocker) return;
     const format = '{{if .UpdateStatus}}{{.UpdateStatus.State}}{{else}}completed{{end}}';
     await progress.until(`${this.#plain} answers`, 120, async () => {
       const state = await stage.engines.onLeader(['docker', 'service', 'inspect', '-f', format, `${this.#plain}_web`]);
@@ -69,22 +78,28 @@ export class Lane {
     });
   }
 
-  async good(): Promise<Attempt> {
+  async deploy(version?: Version): Promise<Attempt> {
     await using client = this.#client(this.#own);
-    const ended = await this.#everswarm();
+    const ended = await this.#everswarm(version);
     await sleep(AFTER_MS);
     return await attemptOf(ended, client);
   }
 
-  /** Deploys a version to both stacks at the same time. */
-  async bad(version: Version): Promise<{ readonly own: Attempt; readonly plain: Attempt }> {
-    await using ownClient = this.#client(this.#own);
-    await using plainClient = this.#client(this.#plain);
-    const ended = await Promise.all([this.#everswarm(version), this.#docker(version), sleep(WATCH_MS)]);
-    await sleep(AFTER_MS);
-    const [own, plain] = await Promise.all([attemptOf(ended[0], ownClient), attemptOf(ended[1], plainClient)]);
-    this.#isGood = own.code !== 0 && own.requests.failures.length === 0;
+  /** Deploys a bad version, for a comparison to both stacks at the same time. */
+  async bad(version: Version): Promise<{ readonly own: Attempt; readonly plain: Attempt | undefined }> {
+    const { comparesDocker } = this.#setting;
+    const [own, plain] = await Promise.all([
+      this.deploy(version),
+      comparesDocker ? this.#badDocker(version) : undefined,
+    ]);
+    this.#isGood = own.code !== 0 && !own.isDown;
     return { own, plain };
+  }
+
+  async #badDocker(version: Version): Promise<Attempt> {
+    await using client = this.#client(this.#plain);
+    const [ended] = await Promise.all([this.#docker(version), sleep(WATCH_MS + AFTER_MS)]);
+    return await attemptOf(ended, client);
   }
 
   #client(stack: string): SteadyClient {
@@ -93,15 +108,15 @@ export class Lane {
 
   #compose(stack: string, version: Version | undefined): string {
     this.#releases += 1;
-    const shop = { image: this.#setting.image, port: '80', host: `${stack}.example.com` };
+    const shop = { image: this.#setting.image, port: '80', host: `${stack}.example.com`, hasDatabase: true };
     return composeOf(shop, `${this.#releases}`, version);
   }
 
   async #everswarm(version?: Version): Promise<Ended> {
-    const { stage, directory } = this.#setting;
+    const { stage, directory, flags } = this.#setting;
     const file = `${this.#own}.yaml`;
     await writeFile(join(directory, file), this.#compose(this.#own, version));
-    const words = ['deploy', this.#own, '-f', file, '--yes', '--timeout', '3m'];
+    const words = ['deploy', this.#own, '-f', file, '--yes', '--timeout', '3m', ...flags];
     return await timed(() => runEverswarm(words, { ...stage.lab.state, cwd: directory }));
   }
 

@@ -10,9 +10,15 @@ import { askToRun, type FindingStep, SYMPTOM } from './finding.ts';
 /** A rollback that has reported no result for this long has lost its command, or has not helped. */
 const ROLLBACK_TIMEOUT = 10 * MINUTE;
 
-/** A command that was killed reports nothing, so people must not be told to wait for its rollback forever. */
-function withoutOverdueRollback(failure: StackFailure, now: Timestamp): StackFailure {
+/** A deployment has several stages of up to ten minutes each. */
+const DEPLOYMENT_TIMEOUT = 20 * MINUTE;
+
+/** A command that was killed reports nothing, so people must not be told to wait for its result forever. */
+function withoutOverdueCommand(failure: StackFailure, now: Timestamp): StackFailure {
   const { rollback, reportedAt, stack } = failure;
+  if (failure.correction !== undefined) {
+    return now - reportedAt < DEPLOYMENT_TIMEOUT ? failure : { ...failure, correction: undefined };
+  }
   if (rollback === undefined || now - reportedAt < ROLLBACK_TIMEOUT) return failure;
   if (rollback === 'begun') return { ...failure, rollback: undefined, command: `everswarm rollback ${stack}` };
   return { ...failure, rollback: 'failed' };
@@ -50,7 +56,10 @@ function describeConversion({ stack, converting, rollback }: StackFailure): stri
 
 /** The steps come in the order of their cost: a rollback, a corrected deployment, and a restore, which loses data. */
 function chooseReleaseStep(failure: StackFailure): FindingStep {
-  const { stack, rollback, command, isUnfinished, converting } = failure;
+  const { stack, rollback, command, isUnfinished, converting, correction: running } = failure;
+  // A rollback would stop the running release, which is probably the correction.
+  if (running !== undefined)
+    return { by: 'controller', text: `Release ${running} is running, so wait for its result.` };
   if (rollback === 'begun' || rollback === 'written') {
     return { by: 'controller', text: 'A rollback is running, so wait for its result.' };
   }
@@ -65,7 +74,7 @@ function chooseReleaseStep(failure: StackFailure): FindingStep {
 
 export const findFailedReleases: FindingSource = ({ cluster, failedReleases = [] }) =>
   failedReleases.map((stored) => {
-    const failure = withoutOverdueRollback(stored, cluster.now);
+    const failure = withoutOverdueCommand(stored, cluster.now);
     const { stack, services } = failure;
     return {
       kind: 'release-failed',

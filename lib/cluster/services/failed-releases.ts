@@ -25,6 +25,8 @@ export const RELEASE_FAILURE = z.object({
   command: z.string().optional(),
   /** `begun` until the rollback has changed the services, then `written` while it waits for them. @default none */
   rollback: z.enum(['begun', 'written', 'failed']).optional(),
+  /** The number of a later deployment that has begun, and has not failed yet. @default none */
+  correction: count.optional(),
   /** How to return to the data from before the release. @default there is no snapshot */
   restore: z.object({ command: z.string(), takenAt: time }).optional(),
 });

@@ -80,6 +80,8 @@ export interface FollowOptions extends WaitLimit {
   readonly unhealthyStarts?: UnhealthyStarts;
   /** Warns about a service that is down. A command shares one watcher. @default the service only gets a progress line */
   readonly watchOutage?: WatchOutage;
+  /** Checks the URLs after each poll, and fails the wait if one is broken. @default URLs are checked afterwards */
+  readonly urlWatch?: UrlWatch;
   /** Ends the waiting. @default Ctrl-C */
   readonly signal?: AbortSignal;
   /**
@@ -88,6 +90,11 @@ export interface FollowOptions extends WaitLimit {
    * @returns true to end the waiting
    */
   steer?(reading: StackReading): Promise<boolean>;
+}
+
+export interface UrlWatch {
+  /** @returns `broken`, or the longest time until the next poll of the stack */
+  check(reading: StackReading, addressed: readonly AddressedService[]): Promise<'broken' | Milliseconds>;
 }
 
 /** What `deploy` checks while services start. The other commands have no Compose files, and so lack these facts. */
@@ -170,10 +177,20 @@ export async function followStack(
       return createOutcome('running', reading, read);
     }
 
-    const givenUp = findReasonToGiveUp(following);
-    if (givenUp !== undefined) return createOutcome(givenUp, reading, read);
-    wait = await prepareNextReading(read, reading, following);
+    const next = await decideNextStep(read, reading, following);
+    if (typeof next === 'string') return createOutcome(next, reading, read);
+    wait = next;
   }
+}
+
+/** Returns why the waiting ends although no service has failed, or else how to wait for the next poll. */
+async function decideNextStep(read: ServicesRead, reading: StackReading, following: FollowState) {
+  const givenUp = findReasonToGiveUp(following);
+  if (givenUp !== undefined) return givenUp;
+  const urls = (await following.urlWatch?.check(reading, read.addressed)) ?? Infinity;
+  if (urls === 'broken') return 'failed';
+  const wait = await prepareNextReading(read, reading, following);
+  return { ...wait, milliseconds: Math.min(wait.milliseconds, urls) };
 }
 
 /** Returns how the manager should wait for the stack's next change. Without a fingerprint, this pauses instead. */

@@ -1,5 +1,6 @@
 import type { DataOffer } from './data-return.ts';
 import type { DataConversion } from './stack-plan.ts';
+import type { VisitorErrorSummary } from './visitor-errors.ts';
 
 /** The last lines of a failed command: in which state the stack is, and what to run next. */
 export interface FailureReport {
@@ -17,10 +18,36 @@ export interface FailureReport {
   /** The services that were down when the command ended. */
   readonly down: readonly string[];
   /**
-   * The result of the automatic rollback. It is `undefined` unless `deploy --rollback` has tried to undo its release.
+   * The result of the automatic rollback. It is `undefined` unless `deploy` has tried to undo its release.
    */
   readonly undo: UndoReport | undefined;
+  /** What `deploy` has chosen not to undo. */
+  readonly kept: readonly KeptPart[];
+  /** `undefined` if the command has checked no URL. */
+  readonly visitorErrors: VisitorErrorSummary | undefined;
   readonly nextSteps: readonly NextStep[];
+}
+
+/** A part of a failed release that stays, because undoing it could do harm or wouldn't help. */
+export type KeptPart = { readonly services: readonly string[] } & (
+  | { readonly kind: 'migrated' | 'failedBefore' }
+  | { readonly kind: 'converted'; readonly volume: string; readonly isKnownDatabase: boolean }
+  /** The services return, but keep the newer values of these `secrets`. */
+  | { readonly kind: 'secret'; readonly secrets: string }
+);
+
+/** Says why a part of a failed release stays, as a clause that follows "because". */
+export function explainKeptPart(part: KeptPart): string {
+  switch (part.kind) {
+    case 'migrated':
+      return 'the site works, and the previous version may not fit the migrated data';
+    case 'converted':
+      return `its new image may have converted the data in ${part.volume}`;
+    case 'secret':
+      return 'the previous value may be revoked';
+    case 'failedBefore':
+      return `${part.services.join(' and ')} failed in the same way before this release`;
+  }
 }
 
 /**
@@ -45,6 +72,8 @@ export interface UndoReport {
   readonly writes: WriteSummary;
   readonly result:
     | { readonly kind: 'failed'; readonly reason: string }
+    /** The rollback has broken these `urls`, so the command has deployed the new version again, or has tried to. */
+    | { readonly kind: 'reversed'; readonly urls: readonly string[]; readonly problem: string | undefined }
     | { readonly kind: 'incomplete'; readonly reason: string; readonly remedy: string }
     | {
         readonly kind: 'succeeded';
@@ -81,5 +110,11 @@ export type NextStep =
   | { readonly kind: 'inspect' | 'rollBack' | 'rollBackFurther' | 'scaleBack' | 'start'; readonly command: string }
   /** The rollback that also returns the services which have kept these volumes. */
   | { readonly kind: 'leaveData'; readonly command: string; readonly volumes: readonly string[] }
-  /** With `suspectsStart`, the release has run no migration, but its app may have migrated while it started. */
-  | { readonly kind: 'restore'; readonly offers: readonly DataOffer[]; readonly suspectsStart: boolean };
+  | {
+      readonly kind: 'restore';
+      readonly offers: readonly DataOffer[];
+      /** The release has run no migration, but its app may have migrated while it started. */
+      readonly suspectsStart: boolean;
+      /** The previous version is not known to fail, so the restore is only for a person who finds the data damaged. */
+      readonly isQuestion?: true;
+    };

@@ -32,7 +32,7 @@ export interface StoppedOutcome extends JudgedOutcome {
   readonly isStopping: boolean;
   /** Why each failed service doesn't work. Absent if the command has examined no service, as after Ctrl-C. */
   readonly failures?: readonly ServiceExplanation[];
-  /** How the automatic rollback of `deploy --rollback` has ended. Absent if no such rollback was carried out. */
+  /** How the automatic rollback of a failed `deploy` has ended. Absent if no such rollback was carried out. */
   readonly undone?: DeployOutcome | undefined;
   /** Only for a rollback: the services that make it incomplete. */
   readonly incomplete?: readonly UnreturnedService[];

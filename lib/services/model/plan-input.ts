@@ -26,7 +26,7 @@ export interface StackPlanInput {
 }
 
 /**
- * Only `deploy` has Compose files. `undo` is the automatic rollback of `deploy --rollback`, and `secrets` is
+ * Only `deploy` has Compose files. `undo` is the automatic rollback of a failed `deploy`, and `secrets` is
  * `deploy --from` for the stack itself.
  */
 export type PlanCommand = 'deploy' | 'secrets' | 'rollback' | 'undo' | 'restart' | 'scale';

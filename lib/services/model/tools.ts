@@ -16,6 +16,7 @@ import type { Dialogue } from './dialogue.ts';
 import type { LocalDocker } from './local-docker.ts';
 import type { RequestPage } from './page.ts';
 import { runSideWork } from './side-work.ts';
+import { VisitorErrors } from './visitor-errors.ts';
 
 /** What `deploy` and `rollback` need from the computer that runs them. */
 export interface DeployTools {
@@ -60,6 +61,8 @@ export interface DeployContext extends DeployTools, ClusterAccess {
   readonly looks: EngineInspector;
   /** The log of the changes that this command has made to the Swarm so far, from which a failure report is written. */
   readonly writes: WriteLog;
+  /** For how long the command's checks have found a URL failing, for the failure report. */
+  readonly visitorErrors: VisitorErrors;
   /** The metadata of the release that this command is deploying, while it has the stack's lock. */
   readonly about?: ReleaseMetadata | undefined;
 }
@@ -79,7 +82,8 @@ export async function openDeployment(
   const masking = mask && { session: withListener(session, createSpecMasker(mask)), operator: { ...operator, mask } };
   const ownPrices = await runSideWork(tools, 'costs are at list prices', tools.prices);
   const prices = (): OwnPrices => ownPrices ?? new Map();
-  return { ...tools, ...access, operator, session, ...masking, prices, looks, writes, [Symbol.asyncDispose]: close };
+  const logs = { writes, visitorErrors: new VisitorErrors() };
+  return { ...tools, ...access, operator, session, ...masking, prices, looks, ...logs, [Symbol.asyncDispose]: close };
 }
 
 /**

@@ -160,7 +160,7 @@ function listRunningSpecs({ stack, services, conditions, networks }: StackNow): 
 }
 
 /**
- * If the user repeats an interrupted `deploy --rollback`, finds the release number of the command's first run. On a
+ * If the user repeats an interrupted `deploy`, finds the release number of the command's first run. On a
  * failure, the command must return to what ran before that first run.
  */
 function findFirstRun(history: readonly NumberedRelease[], { command, text }: ReleaseContent): number | undefined {

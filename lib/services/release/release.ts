@@ -7,6 +7,7 @@ import { startPass } from '../../operate/reconcile-now.ts';
 import type { ServiceNeed } from '../compose/order/needs.ts';
 import { findAwaitedRunOnceServices, NO_ORDER } from '../compose/order/start-order.ts';
 import { fieldAt, fieldsOf, type Tree } from '../compose/values/tree.ts';
+import { nameOf } from '../docker/service-spec.ts';
 import { ElectionHealth } from '../follow/election-health.ts';
 import { FinishedServices } from '../follow/ends/finished-services.ts';
 import { UnhealthyEnds } from '../follow/ends/unhealthy-ends.ts';
@@ -21,14 +22,20 @@ import type { WaitOptions } from '../model/options.ts';
 import type { DeployOutcome } from '../model/outcome.ts';
 import type { PlannedIngress } from '../model/plan-input.ts';
 import type { PlannedDeployment } from '../model/planned.ts';
-import { isRoutineChange, listWrittenServiceChanges, type StackChange, type StackPlan } from '../model/stack-plan.ts';
+import {
+  hasServed,
+  isRoutineChange,
+  listWrittenServiceChanges,
+  type StackChange,
+  type StackPlan,
+} from '../model/stack-plan.ts';
 import { createSwarmWaitReporter, type DeployContext } from '../model/tools.ts';
 import { isCopyStep } from '../rules/disks/copy-steps.ts';
 import { type KeptOrder, selectReleaseEventFields, serviceNeedsOf } from '../swarm/about.ts';
 import { removeLocalNetworks } from '../swarm/leftovers.ts';
 import type { TaskState } from '../swarm/stack-state.ts';
 import { AddressCloser } from './address-closer.ts';
-import { carryFailureOver } from './ending/describe-failure.ts';
+import { announceCorrection, carryFailureOver } from './ending/describe-failure.ts';
 import { noteDiskOwners } from './give-disk-owners.ts';
 import { findDisksToGrow, growDisks } from './grow-disks.ts';
 import { warnOfKeptFiles } from './kept-files.ts';
@@ -59,6 +66,7 @@ export async function releaseFiles(
   const { waits, timeout, isStrict } = waitOptions;
   const { person, session } = deployment;
   const { plan } = planned;
+  if (waits) await announceCorrection(deployment, plan);
   await noteDiskOwners(deployment, planned);
   if (waits) await growDisksBeforeRelease(deployment, planned, timeout);
   const snapshotIds = await takeSnapshots(deployment, planned, timeout);
@@ -151,6 +159,7 @@ export async function releaseWithoutFiles(
   const { plan } = approved;
   const begun = beginChange(deployment, approved, waitOptions);
   if (!begun.changed) return begun;
+  if (waits && approved.command === 'secrets') await announceCorrection(deployment, plan);
   const writerOptions = createWriterOptions(deployment, approved, waits);
   const writer = new StackWriter(session, approved, writerOptions);
   await writer.closeAddresses();
@@ -218,11 +227,16 @@ type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
  * Notes the time at which a command begins to change a stack, from which its timeout counts. It also creates the state
  * that all waits of the command share, such as the progress lines printed so far.
  */
-function beginChange(deployment: DeployContext, { plan, ingress }: Planned, { waits, timeout, isStrict }: WaitOptions) {
+export function beginChange(
+  deployment: DeployContext,
+  { plan, ingress }: Planned,
+  { waits, timeout, isStrict }: WaitOptions,
+) {
   const { clock, operator } = deployment;
   const outages = new Set<string>();
   const watchOutage = createOutageWatcher(deployment, plan, outages);
-  const { stack, rolledBack, changes } = plan;
+  const { stack, rolledBack, changes, before } = plan;
+  deployment.visitorErrors.expect(before.services.map(nameOf).filter((name) => hasServed(before, name)));
   const progress = {
     began: clock.monotonic(),
     progressLines: new Map<string, string>(),
@@ -307,7 +321,7 @@ async function awaitWrites(
 
 async function logRelease(deployment: DeployContext, { plan, ingress }: Planned, reason: string): Promise<void> {
   const { operator, about } = deployment;
-  const failure = await carryFailureOver(deployment, plan.stack);
+  const failure = await carryFailureOver(deployment, plan);
   const releaseFields = about && {
     correlationId: about.id,
     release: selectReleaseEventFields(about),
@@ -341,7 +355,7 @@ async function wakeControllerIfNeeded(
  * A change of a stack that has been sent to the Swarm, with all that `judgeRelease` needs to wait until the stack runs.
  */
 export interface ReleasedChange
-  extends Omit<FollowOptions, 'only' | 'signal' | 'steer'>,
+  extends Omit<FollowOptions, 'only' | 'signal' | 'steer' | 'urlWatch'>,
     Pick<DeployOutcome, 'plan' | 'ingress' | 'snapshotIds'> {
   readonly rolledBack: ReadonlySet<string>;
   readonly watchOutage: WatchOutage;

@@ -109,7 +109,7 @@ export const RELEASE_METADATA = z.object({
   appliesSecrets: z.boolean().optional(),
   /** A summary of the release's changes for people. It contains no values of variables. */
   changes: z.array(z.string()),
-  /** The command of a deployment or a rollback. `undo` is the second release of `deploy --rollback`. */
+  /** The command of a deployment or a rollback. `undo` is the second release of a failed `deploy`. */
   command: z
     .enum(['deploy', 'deploy --rollback', 'undo', 'rollback', 'rollback --earlier'])
     .optional()
@@ -137,7 +137,7 @@ export const RELEASE_METADATA = z.object({
    */
   blames: z.number().optional(),
   /**
-   * If the user has repeated an interrupted `deploy --rollback`: the number of the release that its first run made.
+   * If the user has repeated an interrupted `deploy`: the number of the release that its first run made.
    * After a failure, the command returns to what ran before that release.
    */
   continues: z.number().optional(),

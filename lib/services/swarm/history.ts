@@ -58,7 +58,7 @@ function findReleaseProvenBy(
 }
 
 /**
- * Whether a release is an automatic rollback of `deploy --rollback` that has returned to a version which was not known
+ * Whether a release is an automatic rollback of a failed `deploy` that has returned to a version which was not known
  * to work. The record of such a release doesn't show what runs: it lists other service specs as deployed than those
  * that the rollback has written.
  */
@@ -117,7 +117,7 @@ export function judgeReplacedVersion(
 
 /**
  * Whether a release is an `everswarm rollback` that ended without a result, as after Ctrl-C. The automatic rollback of
- * `deploy --rollback` doesn't count.
+ * `deploy` doesn't count.
  */
 export function isUnfinishedRollback({ about, isCutShort }: NumberedRelease): boolean {
   return isCutShort && about?.command?.startsWith('rollback') === true;

@@ -250,6 +250,11 @@ export function describeRunProgress({ tasks, desired }: ServiceState): 'starting
   return unfinished.some(({ state }) => state === 'running') ? 'running' : 'starting';
 }
 
+/** Whether all tasks have exited with 0 and stay ended. The service's `running` still counts such tasks. */
+export function hasServiceEnded({ mode, endsByItself, running, tasks }: ServiceState): boolean {
+  return mode !== 'job' && endsByItself === true && running > 0 && !tasks.some(({ wanted }) => wanted);
+}
+
 function toUpdateState({ UpdateStatus, Spec }: Service): UpdateState | undefined {
   if (UpdateStatus?.State === undefined) return undefined;
   const { State, Message, StartedAt } = UpdateStatus;

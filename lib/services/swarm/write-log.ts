@@ -1,6 +1,6 @@
 /**
  * The record of what one command has written. A plan only says what a command meant to do. So the undo of
- * `deploy --rollback`, and all that a failed command says about its changes, come from this record instead.
+ * `deploy`, and all that a failed command says about its changes, come from this record instead.
  */
 import { OperateError, RequestNotSentError } from '../../operate/errors.ts';
 import type { ServiceSpec } from '../docker/service-spec.ts';

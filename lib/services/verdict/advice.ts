@@ -41,8 +41,8 @@ function warnOfReturnedSecrets({ plan, known }: PlannedDeployment, { services }:
  * Whether all failed services are unchanged since they have served, and only wait for a machine. No earlier version would
  * start either.
  */
-function areMachinesToBlame(
-  { plan, release }: PlannedDeployment,
+export function areMachinesToBlame(
+  { plan, release }: Pick<PlannedDeployment, 'plan' | 'release'>,
   { services, failures = [] }: StoppedOutcome,
 ): boolean {
   const waiting = services.filter((service) => onlyLacksMachine(service, plan)).map(({ name }) => name);

@@ -36,8 +36,10 @@ interface AddressOptions extends WaitLimit, Pick<FollowOptions, 'stack' | 'chang
   readonly ingress: IngressDeployment | undefined;
   readonly services: readonly AddressedService[];
   readonly workingPages?: WorkingPages | undefined;
-  /** Whether the stack has several services, so that one may fail until another is ready. @default false */
-  readonly hasSeveralServices?: boolean;
+  /** Whether a service may answer with errors because another one is not ready yet. @default it may not */
+  mayWaitForOthers?(service: string): boolean;
+  /** Is called with the results of each check. */
+  onCheck?(addresses: readonly FollowedAddress[]): void;
   /** When the change began, by the clock of the managers. @default no service is new */
   readonly since?: Timestamp;
   /**
@@ -84,9 +86,11 @@ const STUCK_MS = 10 * SECOND;
 /** How long a service may look broken while it starts. */
 const BROKEN_MS = 10 * SECOND;
 /**
- * How long a service may answer with errors if the stack has other services, because one of them may be a database that
- * is still creating its files.
+ * How long a service may answer with errors such as 500 before its release has failed. Visitors get those errors, and
+ * the undo takes about ten seconds more.
  */
+export const ERRORS_MS = 6 * SECOND;
+/** How long a service may answer with errors while another one, such as its database, may still be starting. */
 const BROKEN_BESIDE_OTHERS_MS = MINUTE;
 /** How long a new service may answer with errors if it fails AWS's health checks, too. It may be filling its database. */
 const BROKEN_AT_FIRST_MS = 5 * MINUTE;
@@ -125,6 +129,7 @@ export async function followAddresses(
     // that was just being created.
     if (ingress && last === undefined && addresses.some(({ state }) => state === 'opening')) await startPass(operator);
     last = addresses;
+    options.onCheck?.(addresses);
     tellNewReasons(tools, addresses, lastReasons);
     const kind = await decide(checks);
     return kind === undefined ? undefined : { kind, addresses };
@@ -233,7 +238,7 @@ function createAddressChecker(
   const {
     ingress,
     services,
-    hasSeveralServices,
+    mayWaitForOthers,
     since = Infinity,
     upFor = 0,
     whyDeaf,
@@ -250,10 +255,10 @@ function createAddressChecker(
     const found = target === undefined ? undefined : await whyDeaf?.(service, target);
     return { at: clock.monotonic(), found };
   };
-  const chooseErrorTimeout = ({ serviceId }: AddressKey, { targets }: FollowedAddress): number => {
+  const chooseErrorTimeout = ({ service, serviceId }: AddressKey, { targets }: FollowedAddress): number => {
     const isNew = services.some(({ id, createdAt }) => id === serviceId && createdAt >= since);
     if (isNew && targets?.healthy === 0) return BROKEN_AT_FIRST_MS;
-    return hasSeveralServices ? BROKEN_BESIDE_OTHERS_MS - upFor : BROKEN_MS;
+    return mayWaitForOthers?.(service) ? BROKEN_BESIDE_OTHERS_MS - upFor : ERRORS_MS;
   };
   const judge = async (address: AddressKey, asked: FollowedAddress, isUnhealthy: boolean): Promise<AddressCheck> => {
     const history = histories.getOrInsert(address.serviceId, {});
@@ -291,6 +296,11 @@ function createAddressChecker(
   };
 }
 
+/** Whether a service has answered with an error other than those with which servers say that they are starting. */
+export function hasAppError({ errorStatus }: FollowedAddress): boolean {
+  return errorStatus !== undefined && !NOT_YET.has(errorStatus);
+}
+
 function passesUnasked({ answers, isChecked, isVisited }: FollowedAddress): boolean {
   return answers && !isChecked && !isVisited;
 }
@@ -305,7 +315,7 @@ function noteTrouble(
   timeouts: { readonly withErrors: number; readonly whileStarting: number },
 ): boolean {
   const status = history.last?.errorStatus;
-  const hasError = status !== undefined && !NOT_YET.has(status);
+  const hasError = history.last !== undefined && hasAppError(history.last);
   const hasMistake = hasError || history.deafness?.found?.isMistake;
   history.brokenSince = hasMistake ? (history.brokenSince ?? at) : undefined;
   const isDown = status !== undefined || history.last?.isDown;

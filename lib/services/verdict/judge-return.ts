@@ -47,6 +47,7 @@ function judgeStayingService(
   const facts = { service, settings, volumes: left?.keptVolumes ?? [] };
   if (left === undefined) return former && { ...facts, state: 'waiting' };
   if (isFailing(service, outcome, plan)) return { ...facts, state: 'failing' };
+  if (left.fitsOthers) return undefined;
   if (left.isMissed) return { ...facts, state: 'blocked' };
   const isReplaced = facts.volumes.some((volume) => !mountsVolume(present, volume));
   if (present === undefined || isReplaced) return { ...facts, state: 'missing' };

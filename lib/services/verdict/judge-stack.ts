@@ -26,6 +26,7 @@ import { hasServerPort } from '../swarm/specs/server-evidence.ts';
 import { describeRunProgress, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
 import { createSiteChecker } from './ask-sites.ts';
 import { type AddressOutcome, createNotAnsweringError, followAddresses } from './follow-addresses.ts';
+import { EarlyUrlWatch, mayWaitForOthers } from './watch-urls.ts';
 import { tellWhatRuns } from './what-runs.ts';
 import { chooseEarlierPages } from './working-pages.ts';
 
@@ -36,7 +37,7 @@ import { chooseEarlierPages } from './working-pages.ts';
 export async function judgeRelease(deployment: DeployContext, released: ReleasedChange): Promise<DeployOutcome> {
   const { plan, stack, ingress, limit, stopped, snapshotIds } = released;
   if (limit === 0 && stopped === undefined) return { kind: 'written', plan, ingress, snapshotIds, services: [] };
-  const { outcome, opened }: WaitResult = stopped ?? (await awaitServicesAndUrls(deployment, released));
+  const { outcome, opened, isCurrent }: WaitResult = stopped ?? (await awaitServicesAndUrls(deployment, released));
   const seen = { plan, ingress, snapshotIds, services: outcome.services, addresses: opened?.addresses };
   if (outcome.kind === 'running' && (opened === undefined || opened.kind === 'answering')) {
     const now = outcome.since + deployment.clock.monotonic() - released.began;
@@ -66,7 +67,7 @@ export async function judgeRelease(deployment: DeployContext, released: Released
     troubled.map((trouble) => withCheckOrigin(trouble, plan)),
   );
   const silent = opened && troubled.flatMap(({ service, task }) => (task === undefined ? [] : [service.name]));
-  const services = await tellWhatRuns(deployment, { ...released, held: stopped?.held, silent }, outcome);
+  const services = await tellWhatRuns(deployment, { ...released, held: stopped?.held, silent, isCurrent }, outcome);
   const down = listDownServices({ outcome, opened }, services, released.outages);
   return { ...failed, error, hasOutage, down, services, failures, held: stopped?.held };
 }
@@ -104,6 +105,8 @@ function listDownServices(
 interface WaitResult {
   readonly outcome: StackOutcome;
   readonly opened?: AddressOutcome;
+  /** The services were read only seconds ago. @default false */
+  readonly isCurrent?: boolean;
 }
 
 /**
@@ -115,7 +118,10 @@ async function awaitServicesAndUrls(deployment: DeployContext, options: Released
   const { stack, ingress } = options;
   const workingPages = chooseEarlierPages(deployment, options.plan);
   for (;;) {
-    const outcome = await followStack(deployment, session, options);
+    const urlWatch = new EarlyUrlWatch(deployment, options, workingPages);
+    const outcome = await followStack(deployment, session, { ...options, urlWatch });
+    if (urlWatch.broken !== undefined)
+      return { outcome, opened: { kind: 'failed', addresses: urlWatch.broken }, isCurrent: true };
     if (outcome.kind !== 'running') return { outcome };
     const { services, since } = outcome;
     const serviceIdsWithoutReplicas = new Set(
@@ -138,7 +144,8 @@ async function awaitServicesAndUrls(deployment: DeployContext, options: Released
       workingPages,
       since,
       restartWait: calculateRestartWait(services, { since, now }),
-      hasSeveralServices: services.length > 1,
+      mayWaitForOthers: (name) => mayWaitForOthers(name, options.plan, { stack: services, since }),
+      onCheck: (addresses) => deployment.visitorErrors.note(addresses, deployment.clock.monotonic()),
       startTimeoutOf: (name) => (hasServed(options.plan.before, name) ? chooseStartTimeout(options.plan) : Infinity),
       async onLook({ service: name, answers, isStuck, state, reason = 'it does not answer', symptom = reason }) {
         const service = services.find((one) => one.name === name);

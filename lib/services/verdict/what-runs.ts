@@ -17,6 +17,8 @@ interface FailedChange
     Pick<FollowOptions, 'unhealthyEnds'> {
   /** The services that were not updated, because the release failed before their turn. */
   readonly held: readonly string[] | undefined;
+  /** The services need not be read again, which would delay the undo. @default false */
+  readonly isCurrent?: boolean | undefined;
 }
 
 /**
@@ -26,7 +28,7 @@ interface FailedChange
  */
 export async function tellWhatRuns(
   { clock, person, session }: DeployContext,
-  { stack, rolledBack, held = [], silent, unhealthyEnds, ...time }: FailedChange,
+  { stack, rolledBack, held = [], silent, unhealthyEnds, isCurrent, ...time }: FailedChange,
   outcome: Pick<StackOutcome, 'services' | 'since'>,
 ): Promise<readonly ServiceState[]> {
   const { since } = outcome;
@@ -47,7 +49,7 @@ export async function tellWhatRuns(
     }
     return undefined;
   };
-  if (!signal.aborted) await pollUntil(checkRollbacks, { clock, interval: STACK_POLL_MS, signal });
+  if (!signal.aborted && !isCurrent) await pollUntil(checkRollbacks, { clock, interval: STACK_POLL_MS, signal });
   services = services.map((service) => unhealthyEnds?.correctCount(service, { since, now: since }) ?? service);
   if (services.length > 0) person.tell({ kind: 'whatRuns', stack, services, held, rolledBack, silent });
   return services;

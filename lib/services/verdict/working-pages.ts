@@ -18,10 +18,11 @@ import { toAddressedService } from '../swarm/addressed-service.ts';
 import { findStandingRelease, judgeReplacedVersion, numberReleases } from '../swarm/history.ts';
 import { listCheckedPages } from './ask-address.ts';
 import { readVisits } from './ask-sites.ts';
+import { chooseWorstPage, judgePage } from './judge-page.ts';
 import type { SiteScope } from './visit/own-paths.ts';
 import { toAnsweredPage, type VisitTools, visitPage } from './visit/visit-page.ts';
 
-type PlannedPages = Pick<PlannedDeployment, 'plan' | 'release' | 'ingress' | 'known'>;
+type PlannedPages = Pick<PlannedDeployment, 'plan' | 'release' | 'ingress' | 'known' | 'urlsBefore'>;
 
 /** Notes in a deployment's release which checked pages work now, because those pages must still work afterwards. */
 export async function withWorkingPages<Planned extends PlannedPages>(
@@ -38,8 +39,14 @@ export async function withWorkingPages<Planned extends PlannedPages>(
     ...noteWorkingPages(pages, recallWorkingPages(planned)),
     ...(hasCurrentVersionServed(plan, release.about) && noteKnownDeadEnds(pages)),
   };
-  if (Object.keys(workingPages).length === 0) return planned;
-  return { ...planned, release: { ...release, about: { ...release.about, workingPages } } };
+  const urlsBefore = new Map(
+    [...Map.groupBy(pages, ({ service }) => service)].map(([service, own]) => {
+      const worst = chooseWorstPage(own.map((page) => judgePage(page, workingPages)));
+      return [service, worst?.errorStatus ?? 'works'] as const;
+    }),
+  );
+  if (Object.keys(workingPages).length === 0) return { ...planned, urlsBefore };
+  return { ...planned, urlsBefore, release: { ...release, about: { ...release.about, workingPages } } };
 }
 
 /** Chooses the earlier answers with which a command compares the pages after its changes. */
@@ -74,7 +81,7 @@ async function requestPages(
   deployment: DeployContext,
   services: readonly AddressedService[],
   { ingress, known }: PlannedPages,
-): Promise<readonly AnsweredPage[]> {
+): Promise<readonly (AnsweredPage & { readonly service: string })[]> {
   const listAddresses = (some: readonly AddressedService[]) =>
     assignServiceAddresses(some, undefined, ingress?.deployment.secureHosts).addresses;
   const neighbours = listAddresses(known?.addressed.flatMap((service) => toAddressedService(service) ?? []) ?? []);
@@ -88,7 +95,10 @@ async function requestPages(
   const unreached = services.filter(({ name }) => !answered.some(({ service }) => service === name));
   if (unreached.length === 0) return answered;
   const visits = await readVisits(deployment.operator);
-  return [...answered, ...unreached.flatMap(({ name }) => selectAnsweredPages(visits.get(name) ?? []))];
+  const visited = unreached.flatMap(({ name }) =>
+    selectAnsweredPages(visits.get(name) ?? []).map((page) => ({ ...page, service: name })),
+  );
+  return [...answered, ...visited];
 }
 
 /**

@@ -32,7 +32,7 @@ export interface Command {
   /** An older release of Everswarm runs it, which lacks today's guards. @default false */
   readonly isOld?: boolean;
   readonly lines: string[];
-  /** Its releases, each with the specs that ran when it began. The second one is that of `--rollback`. */
+  /** Its releases, each with the specs that ran when it began. The second one is that of its undo. */
   readonly releases: { readonly number: number; readonly before: readonly ServiceSpec[] }[];
   readonly typedAt: number;
   /** When a manager has recorded the end of a release of it. */
@@ -50,6 +50,11 @@ export interface Refusal {
 export const outputOf = ({ lines }: Command): string => lines.join(' ').replaceAll(/\s+/g, ' ');
 
 export const hasMetFault = ({ fault, writes }: Command): boolean => fault !== undefined && writes >= fault.after;
+
+/** Whether the command is a deployment that undoes its release if that fails. */
+export const mayUndo = ({ words, isOld }: Command): boolean =>
+  words[0] === 'deploy' &&
+  (isOld ? words.includes('--rollback') : !words.includes('--no-rollback') && !words.includes('--no-wait'));
 
 export const isRollingBack = ({ words, releases }: Command): boolean => words[0] === 'rollback' || releases.length > 1;
 

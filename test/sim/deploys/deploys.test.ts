@@ -67,5 +67,5 @@ it('a site works after the undo of a release that has added a mount', async () =
     '--rollback --skip shop_unnamed.notes.srv.data',
   );
   const { exits, web } = await story([deploy({ number: 2, notes: [] }), bad]);
-  assert.deepEqual([exits, web], [[0, 3], ['app:2']]);
+  assert.deepEqual([exits, web], [[0, 1], ['app:2']]);
 });

@@ -45,6 +45,11 @@ describe('a new service without `restart` that exits with 0', () => {
     assert.equal(await countRuns(), 2);
   });
 
+  it("isn't shown as running if its restart policy leaves it ended", async () => {
+    const { run } = await deploySeed('image: "seed:1", restart: on-failure');
+    assert.match((await run('deploy shop')).text, /seed: ended/);
+  });
+
   it('is started again if it exits only after its first release', async () => {
     const { first, countRuns } = await deploySeed('image: "seed:1-takes-45s"');
     assert.equal(first.exit, 0);

@@ -171,9 +171,9 @@ describe('story: an app that migrates while it starts', () => {
 });
 
 describe('story: a release', () => {
-  it('warns when `--rollback` returns to a service that was off, and a later rollback starts it', async () => {
-    const slow = deploy({ number: 2, hasSearch: true }, '--rollback --timeout 30s', { pause: 200 });
-    const { said, web } = await story(['scale shop_web=0', slow, deploy(3), 'rollback shop']);
+  it('warns when an undo returns to a service that was off, and a later rollback starts it', async () => {
+    const bad = deploy({ number: 2, flaw: 'answers-500' });
+    const { said, web } = await story(['scale shop_web=0', bad, deploy(3), 'rollback shop']);
     assert.match(
       said(1),
       /warning: this stops web, because it had no replicas in that release.* as they were before this command/,

@@ -37,9 +37,9 @@ describe('a rollback after other events', () => {
 
   it('lets a first start continue after a timeout, and returns the other services', async () => {
     const { exits, said, web, dataOf } = await story([
-      deploy({ number: 2, hasSearch: true }, '--rollback --timeout 20s', { pause: 150 }),
+      deploy({ number: 2, hasSearch: true, flaw: 'answers-503' }, '--timeout 20s', { pause: 150 }),
     ]);
-    assert.deepEqual([exits, web, dataOf('shop_index').imported], [[3], ['app:1'], 'all']);
+    assert.deepEqual([exits, web, dataOf('shop_index').imported], [[1], ['app:1'], 'all']);
     assert.match(said(0), /search stays as it is, because its first start on shop_index has not ended/);
   });
 
@@ -73,9 +73,12 @@ describe('a rollback after other events', () => {
   });
 
   it('takes the snapshot after a failed migration, and offers the one before it', async () => {
-    const { said } = await story([deploy({ number: 2, flaw: 'migration-fails' }), deploy(3), RESTORE], {
-      hasStep: true,
-    });
+    const { said } = await story(
+      [deploy({ number: 2, flaw: 'migration-fails' }, '--no-rollback'), deploy(3), RESTORE],
+      {
+        hasStep: true,
+      },
+    );
     assert.match(
       said(-1),
       /returns to snap-00000002, from before release 3 .* --backup snap-00000001 before release 2, \d\d:/,

@@ -19,10 +19,8 @@ describe('an app that migrates while it starts', () => {
   });
 
   for (const [what, failing] of [
-    ['deployment', [atStart(3, 'drops-column-and-crashes')]],
-    ['deployment that is undone', [atStart(3, 'crashes', '--rollback')]],
+    ['deployment', [atStart(3, 'drops-column-and-crashes', '--no-rollback')]],
     ['undo', [atStart(3, 'drops-column-and-crashes', '--rollback')]],
-    ['second undo', [1, 2].map(() => atStart(3, 'drops-column-and-crashes', '--rollback'))],
     ['rollback', [atStart(3, 'drops-column'), 'rollback shop']],
   ] as const) {
     it(`gets its data back by the advice of a failed ${what}, and takes the next release`, async () => {
@@ -32,6 +30,17 @@ describe('an app that migrates while it starts', () => {
         { exits: exits.slice(-3), web, work: dataOf().work },
         { exits: [1, 0, 0], web: ['app:4'], work: ['seed', 'app:1', 'app:2', 'app:4'] },
       );
+    });
+  }
+
+  for (const [what, failing] of [
+    ['the previous version runs again', [atStart(3, 'crashes')]],
+    ['the same release has failed before', [1, 2].map(() => atStart(3, 'drops-column-and-crashes'))],
+  ] as const) {
+    it(`is only asked about a restore, and not in the last line, if ${what}`, async () => {
+      const { exits, said, web } = await story([atStart(2), ...failing, ADVISED_RESTORE, atStart(4)]);
+      assert.match(said(-3), /Did the new version damage data\?.* --restore shop_data Fix the cause/);
+      assert.deepEqual([exits.slice(-3), web], [[1, 0, 0], ['app:4']]);
     });
   }
 
@@ -52,9 +61,9 @@ volumes: { data: }`;
     assert.deepEqual(shop.world.swarm.serving('shop_web'), ['app:2']);
   });
 
-  for (const flags of ['', '--rollback']) {
+  for (const flags of ['--no-rollback', '--rollback']) {
     it(`is first offered its own snapshot, long after a failure that has left a worker changed ${flags}`, async () => {
-      const earlier = { ...atStart(3, 'crashes'), pause: 1200 };
+      const earlier = { ...atStart(3, 'crashes', '--no-rollback'), pause: 1200 };
       const failing = atStart(4, 'drops-column-and-crashes', flags);
       const { said, dataOf } = await story([atStart(2), earlier, failing, ADVISED_RESTORE]);
       assert.match(said(-2), /first command uses a snapshot from \d+ s ago.* second command .* from 2\d min ago/);
@@ -64,7 +73,12 @@ volumes: { data: }`;
   }
 
   it('still gets the older snapshot from a plain `--restore` after two failures', async () => {
-    const { said } = await story([atStart(2), atStart(3, 'crashes'), atStart(4, 'drops-column-and-crashes'), RESTORE]);
+    const { said } = await story([
+      atStart(2),
+      atStart(3, 'crashes', '--no-rollback'),
+      atStart(4, 'drops-column-and-crashes', '--no-rollback'),
+      RESTORE,
+    ]);
     assert.match(said(-1), /shop_data returns to snap-00000002, from before release 3/);
   });
 
@@ -164,7 +178,7 @@ volumes: { data: }`;
     const shop = await createShop({ compose });
     await shop.run('deploy shop', { denied: 'StartSession' });
     shop.files.set('compose.yaml', compose(4));
-    assert.match((await shop.run('deploy shop')).text, /--restore shop_data --backup snap-00000003/);
+    assert.match((await shop.run('deploy shop --no-rollback')).text, /--restore shop_data --backup snap-00000003/);
   });
 
   const NO_ROOM = 'deploy: { placement: { constraints: [node.labels.room==yes] } }';

@@ -65,7 +65,7 @@ describe('a migration that other services wait for', () => {
   });
 
   it('shares an explicit timeout with those services', async () => {
-    assert.deepEqual((await story([deploy(NEARLY_TOO_LONG, '--timeout 10m')])).exits, [3]);
+    assert.deepEqual((await story([deploy(NEARLY_TOO_LONG, '--no-rollback --timeout 10m')])).exits, [3]);
   });
 
   it('keeps running after the default timeout, and the repeated command finishes the release', async () => {

@@ -9,7 +9,7 @@ import { simulate } from './simulate.ts';
 const CRASHES = { number: 2, flaw: 'crashes' } as const;
 const LONG = { number: 2, flaw: 'migration-is-long' } as const;
 
-describe('the undo of `deploy --rollback`', () => {
+describe('the undo of a failed deployment', () => {
   it('says nothing about the disk of a database that it leaves alone', async () => {
     const { exits, said } = await story([deploy(CRASHES, '--rollback')], { hasStep: true });
     assert.deepEqual(exits, [1]);
@@ -18,7 +18,7 @@ describe('the undo of `deploy --rollback`', () => {
       said(0),
       /Swarm rolled web back\. The rollback reverted worker\. The previous deployment runs again\./,
     );
-    assert.match(said(0), /everswarm rollback shop --restore shop_data$/);
+    assert.match(said(0), /damage data\?.* --restore shop_data Fix the cause/);
   });
 
   it("lets a fix through while Swarm's own rollback arrives", async () => {
@@ -42,7 +42,10 @@ describe('a migration that damages the data', () => {
     const world = await simulate(scriptedStory({ steps, hasStep: false }));
     const [state, fix, offer, command] = world.commands.at(-1)?.lines.slice(-4) ?? [];
     assert.match(fix ?? '', /run `everswarm deploy shop -f \S+` again/);
-    assert.match(state ?? '', /started the migration migrate.* The rollback has not succeeded: .* Now web is down\.$/);
+    assert.match(
+      state ?? '',
+      /started the migration migrate.* The rollback has not succeeded: .* Now web is down\. Visitors have had/,
+    );
     assert.match(offer ?? '', /To restore shop_notes as well, repeat --restore/);
     assert.equal(command, `  everswarm ${RESTORE}`);
     const { store } = world.aws;

@@ -20,7 +20,7 @@ describe('a version is judged by what it did', () => {
   });
 
   it('has served if it has recovered from an outage', async () => {
-    const slow = deploy({ number: 2, flaw: 'slow' }, '--timeout 65s', { pause: 60 });
+    const slow = deploy({ number: 2, flaw: 'slow' }, '--no-rollback --timeout 65s', { pause: 60 });
     const { said } = await story([slow, 'releases shop', deploy(3), 'releases shop']);
     assert.match(said(1), /2 timed out .*? its version failed;/);
     assert.match(said(3), /2 timed out .*? its version served;/);
@@ -77,7 +77,7 @@ describe('a repeated command finishes the interrupted one', () => {
     it(`returns to what ran before a \`deploy --rollback\` that was killed after write ${after}`, async () => {
       const flags = '--rollback --timeout 40s';
       const { exits, web } = await story([deploy(OUTAGE, flags, killedAfter(after)), deploy(OUTAGE, flags)]);
-      assert.deepEqual([exits, web], [['killed', 3], ['app:1']]);
+      assert.deepEqual([exits, web], [['killed', 1], ['app:1']]);
     });
   }
 });

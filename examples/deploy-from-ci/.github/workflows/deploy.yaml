@@ -20,6 +20,6 @@ jobs:
         with:
           role-to-assume: arn:aws:iam::123456789012:role/… # the output GitHubRole
           aws-region: eu-central-1
-      - run: node .everswarm/run.mjs deploy shop --yes --rollback
+      - run: node .everswarm/run.mjs deploy shop --yes
         env:
           DB_PASSWORD: ${{ secrets.DB_PASSWORD }}

@@ -34,7 +34,7 @@ const OPTIONS = z.object({
   build: z.boolean().optional(),
   wait: z.boolean(),
   timeout: z.string().optional(),
-  rollback: z.boolean().default(false),
+  rollback: z.boolean().optional(),
   from: z.string().regex(STACK_NAME, 'not the name of a stack').optional(),
   secretsOf: z.string().regex(STACK_NAME, 'not the name of a stack').optional(),
 });
@@ -52,7 +52,7 @@ export const deploy: CommandDefinition = {
     'It reads variables from the environment and from .env, and sends the files of secrets, configs and env_file ' +
       'encrypted to a manager. After `everswarm secrets import`, the stored files count instead.',
     'If a service has an address, it waits until the load balancer answers from it, and prints the address.',
-    'If a service does not start or answer, it prints why, and what runs now. Then it exits with 1.',
+    'If a service does not start or answer, it prints why, undoes the release unless that could do harm, and exits with 1.',
   ],
   operands: [STACK_OPERAND],
   options: [
@@ -72,7 +72,8 @@ export const deploy: CommandDefinition = {
     { flags: '--no-build', what: 'build nothing; a service keeps the image that was built for it' },
     { flags: '--no-wait', what: "don't wait until the services run and answer, only for what others need" },
     { flags: '--timeout <time>', what: 'how long to wait, e.g. 90s, 30m or 2h; it also ends a release step [10m]' },
-    { flags: '--rollback', what: 'if this release fails, return to what ran before it' },
+    { flags: '--rollback', what: 'if this release fails, return to what ran before it, which is the default' },
+    { flags: '--no-rollback', what: 'keep a failed release, except for the updates that Swarm itself rolls back' },
     { ...VERBOSE_OPTION, what: "print Docker's output, each step, and the whole plan with the notes of earlier plans" },
   ],
   changes: true,
@@ -81,8 +82,7 @@ export const deploy: CommandDefinition = {
     { line: 'deploy guestbook -f compose.yaml -f compose.prod.yaml', what: 'the second file overrides the first' },
     { line: 'deploy guestbook --from staging', what: 'promote the build that staging runs' },
     { line: 'deploy --dry-run', what: 'show what would change' },
-    { line: 'deploy guestbook --yes', what: 'deploy without a question' },
-    { line: 'deploy guestbook --yes --rollback', what: 'deploy from CI, and undo this release if it fails' },
+    { line: 'deploy guestbook --yes', what: 'deploy without a question, as in CI' },
   ],
   async run(context, args) {
     return await printOutcome(context, await runDeploy(context, args, parseDeployOptions(context, args)));
@@ -107,7 +107,7 @@ function parseDeployOptions({ yes }: CommandContext, args: TypedArguments) {
     ...waitOptions,
     canAsk: !yes,
     publicHosts: makePublic,
-    undoes: rollback,
+    undoes: rollback ?? wait,
     isDryRun: dryRun,
   };
 }

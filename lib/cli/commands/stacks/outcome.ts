@@ -30,8 +30,9 @@ export async function printOutcome(context: CommandContext, outcome: DeployOutco
   if (outcome.kind === 'stopped') {
     const { error, undone, release } = outcome;
     if (undone === undefined) throw error;
+    // An undone release has failed even after a timeout, because repeating the command wouldn't continue it.
     throw new OperateError(
-      error.code,
+      error.code === 'StackUnfinished' ? 'StackFailed' : error.code,
       `release ${release} of ${plan.stack} has failed: ${error.message}`,
       error.remedy,
     );

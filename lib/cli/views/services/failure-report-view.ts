@@ -1,5 +1,13 @@
-import type { Timestamp } from '../../../base/time.ts';
-import type { FailureReport, NextStep, UndoReport, WriteSummary } from '../../../services/model/failure-report.ts';
+import { formatAge } from '../../../base/text/words.ts';
+import { SECOND, type Timestamp } from '../../../base/time.ts';
+import {
+  explainKeptPart,
+  type FailureReport,
+  type KeptPart,
+  type NextStep,
+  type UndoReport,
+  type WriteSummary,
+} from '../../../services/model/failure-report.ts';
 import { wrapAfterLead } from '../../terminal/layout.ts';
 import { offerLines } from './restore-view.ts';
 
@@ -13,7 +21,13 @@ interface ReportLook {
  * next. It must make sense alone, because people often read only the end of a long CI log.
  */
 export function failureReportLines(report: FailureReport, viewOptions: ReportLook): readonly string[] {
-  const state = [...describeRelease(report), ...describeUndo(report), ...describeOutage(report.down)].join(' ');
+  const state = [
+    ...describeRelease(report),
+    ...describeUndo(report),
+    ...describeKeptParts(report),
+    ...describeOutage(report.down),
+    ...describeVisitorErrors(report),
+  ].join(' ');
   return [
     '',
     ...wrapAfterLead('', state, viewOptions.columns),
@@ -65,20 +79,52 @@ function describeWrites(
   return actions.length === 0 ? [] : [`${subject} ${actions.join('; it ')}.`];
 }
 
-function describeUndo({ undo }: FailureReport): readonly string[] {
+function describeUndo({ undo, kept }: FailureReport): readonly string[] {
   if (undo === undefined) return [];
-  return [...describeWrites('The rollback', undo.writes, ['reverted', 'recreated']), ...describeResult(undo)];
+  return [...describeWrites('The rollback', undo.writes, ['reverted', 'recreated']), ...describeResult(undo, kept)];
 }
 
-function describeResult({ result }: UndoReport): readonly string[] {
+function describeResult({ result }: UndoReport, kept: readonly KeptPart[]): readonly string[] {
+  if (result.kind === 'reversed') {
+    const broken = `That broke ${joinNames(result.urls)}`;
+    return result.problem === undefined
+      ? [`${broken}, so the new version runs again.`]
+      : [`${broken}, and the return to the new version has failed too: ${result.problem.replace(/\.$/, '')}.`];
+  }
   if (result.kind === 'failed') return [`The rollback has not succeeded: ${result.reason.replace(/\.$/, '')}.`];
   if (result.kind === 'incomplete') return [`The rollback is incomplete: ${result.reason}.`, result.remedy];
+  const staying = kept.flatMap(({ kind, services }) => (kind === 'secret' ? [] : services));
+  const unexplained = result.held.filter((name) => !staying.includes(name));
+  const previous = result.hasIdleService
+    ? 'The services are as they were before this command.'
+    : 'The previous deployment runs again.';
   return [
-    result.hasIdleService
-      ? 'The services are as they were before this command.'
-      : 'The previous deployment runs again.',
-    ...describeIfAny(result.held, (names) => `The rollback left ${names} alone. The warning above says why.`),
+    staying.length === 0 ? previous : 'All services run.',
+    ...describeIfAny(unexplained, (names) => `The rollback left ${names} alone. The warning above says why.`),
   ];
+}
+
+/** Says what `deploy` has not undone. Services with the same reason share a sentence. */
+function describeKeptParts({ kept }: FailureReport): readonly string[] {
+  const describeAction = (part: KeptPart, names: readonly string[]): string => {
+    const ending = names.length === 1 ? 's' : '';
+    if (part.kind === 'failedBefore') return 'Nothing was rolled back';
+    if (part.kind === 'secret') return `${joinNames(names)} keep${ending} the new secret in ${part.secrets}`;
+    return `${joinNames(names)} stay${ending} on the new version`;
+  };
+  const groups = Map.groupBy(kept, (part) => describeAction(part, []) + explainKeptPart(part));
+  return [...groups.values()].flatMap((parts) => {
+    const names = parts.flatMap(({ services }) => services);
+    return parts.slice(0, 1).map((part) => `${describeAction(part, names)}, because ${explainKeptPart(part)}.`);
+  });
+}
+
+function describeVisitorErrors({ visitorErrors }: FailureReport): readonly string[] {
+  if (visitorErrors === undefined) return [];
+  const { duration, isOver } = visitorErrors;
+  if (isOver && duration === 0) return ['No check of the URLs got an error.'];
+  const time = formatAge(Math.max(duration, SECOND));
+  return [isOver ? `Visitors got errors for about ${time}.` : `Visitors have had errors for at least ${time}.`];
 }
 
 function describeOutage(down: readonly string[]): readonly string[] {

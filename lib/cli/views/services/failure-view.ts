@@ -2,7 +2,12 @@ import { foldRepeatedLines } from '../../../base/text/fold-lines.ts';
 import { shortName } from '../../../services/docker/service-spec.ts';
 import { isLeftOver, isRolledBack } from '../../../services/follow/progress.ts';
 import type { ServiceExplanation, WhatRuns } from '../../../services/model/outcome.ts';
-import { describeRunProgress, type ServiceState, type TaskState } from '../../../services/swarm/stack-state.ts';
+import {
+  describeRunProgress,
+  hasServiceEnded,
+  type ServiceState,
+  type TaskState,
+} from '../../../services/swarm/stack-state.ts';
 import { fitTable, wrapAfterLead } from '../../terminal/layout.ts';
 import type { Paint } from '../../terminal/style.ts';
 import type { PreviewLook } from '../preview-view.ts';
@@ -90,7 +95,8 @@ export function whatRunsLines(
 
 function describeTaskCount(service: ServiceState): string {
   if (service.jobLabels) return 'scheduled';
-  return service.runsOnce ? describeRunProgress(service) : `${service.running} of ${service.desired}`;
+  if (service.runsOnce) return describeRunProgress(service);
+  return hasServiceEnded(service) ? 'ended' : `${service.running} of ${service.desired}`;
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   type RestoreCommand,
   type VolumeReturn,
 } from '../../../services/model/data-return.ts';
+import type { NextStep } from '../../../services/model/failure-report.ts';
 import { wrapAfterLead, wrapList } from '../../terminal/layout.ts';
 import { clockTime } from '../../terminal/times.ts';
 import type { PreviewLook } from '../preview-view.ts';
@@ -75,9 +76,14 @@ const IF_MIGRATED_AT_START =
   'A corrected release keeps all data. As a last resort, return code and data together';
 const IF_MIGRATED_EARLIER = 'Go further back only if an earlier failed release had migrated the data already';
 
+function chooseLead({ isQuestion, suspectsStart }: { isQuestion?: boolean; suspectsStart?: boolean }): string {
+  if (!isQuestion) return suspectsStart ? IF_MIGRATED_AT_START : IF_DAMAGED;
+  return `Did the ${suspectsStart ? 'new version' : 'migration'} damage data? Only then, return code and data together`;
+}
+
 /** Suggests the `rollback --restore` commands that roll back a stack's code together with the data of its volumes. */
 export function offerLines(
-  { offers = [], suspectsStart = false }: { readonly offers?: readonly DataOffer[]; readonly suspectsStart?: boolean },
+  { offers = [], ...evidence }: Partial<Omit<Extract<NextStep, { kind: 'restore' }>, 'kind'>>,
   now: number,
   columns: number | undefined,
 ): readonly string[] {
@@ -85,7 +91,7 @@ export function offerLines(
   const likely = offers.filter(({ isUnlikely }) => !isUnlikely);
   const others = offers.filter(({ isUnlikely }) => isUnlikely).map(({ volume }) => volume);
   const sentences = [
-    suspectsStart ? IF_MIGRATED_AT_START : IF_DAMAGED,
+    chooseLead(evidence),
     ...(others.length === 0 ? [] : [`To restore ${others.join(' or ')} as well, repeat --restore`]),
     ...describeLosses(likely, now),
     ...(likely.length === 1 ? [] : ['Choose the volumes, and repeat --restore for several']),

@@ -9,6 +9,7 @@ import {
   type ServiceSpec,
   shortName,
 } from '../../docker/service-spec.ts';
+import { explainKeptPart, type KeptPart } from '../../model/failure-report.ts';
 import type { StackPlanInput } from '../../model/plan-input.ts';
 import {
   listWrittenServiceChanges,
@@ -34,6 +35,19 @@ export interface LeftAlone {
   readonly keptVolumes?: readonly string[] | undefined;
   /** The service doesn't exist now. @default false */
   readonly isAbsent?: boolean;
+  /** The service stays with all other working services, so its newer settings are no fault. @default false */
+  readonly fitsOthers?: boolean;
+}
+
+interface ReturnRequest {
+  readonly target: RollbackTarget;
+  readonly input: StackPlanInput;
+  readonly staying?: readonly KeptPart[] | undefined;
+}
+
+function listKeptServices(part: KeptPart): readonly NamedLeftAlone[] {
+  const left = { reason: explainKeptPart(part), isMissed: false, fitsOthers: part.kind === 'migrated' };
+  return part.services.map((name) => [name, left]);
 }
 
 /**
@@ -44,10 +58,10 @@ export interface LeftAlone {
 export async function planWhatCanReturn(
   source: PlanSource,
   answer: PlanAnswer,
-  { target, input }: { readonly target: RollbackTarget; readonly input: StackPlanInput },
+  { target, input, staying = [] }: ReturnRequest,
 ): Promise<{ readonly plan: StackPlan; readonly leftAlone: ReadonlyMap<string, LeftAlone> }> {
   const { stack } = target;
-  const leftAlone = new Map<string, LeftAlone>();
+  const leftAlone = new Map<string, LeftAlone>(staying.flatMap(listKeptServices));
   for (;;) {
     const writes = answer.writes.filter((write) => !leftAlone.has(serviceOfWrite(write, stack)));
     const { plan, rulings: ofRules } = await planFromWrites(source, { ...answer, writes }, input);

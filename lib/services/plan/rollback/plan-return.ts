@@ -20,7 +20,7 @@ import {
 } from './left-alone.ts';
 import { listOneOffServices } from './one-off-services.ts';
 import type { RollbackTarget } from './target.ts';
-import type { ReplacedSpecs } from './undo-scope.ts';
+import type { ReplacedSpecs, UndoScope } from './undo-scope.ts';
 
 export interface ReturnOptions {
   readonly input: StackPlanInput;
@@ -28,11 +28,13 @@ export interface ReturnOptions {
   /** The services that must stay as they are, each with its reason as a clause. @default none */
   readonly spared?: ReadonlyMap<string, string>;
   /**
-   * For the automatic rollback of `deploy --rollback`: the services that the failed deployment has changed, each with
+   * For the automatic rollback of a failed `deploy`: the services that the failed deployment has changed, each with
    * its previous spec. Only these services are rolled back.
    * @default all services are rolled back
    */
   readonly replaced?: ReplacedSpecs | undefined;
+  /** For an undo: the services that keep their new version. @default none */
+  readonly staying?: UndoScope['staying'];
 }
 
 export interface ReturnPlan extends StackPlan {
@@ -84,7 +86,7 @@ export async function planReturn(
     compareSpecs(current?.Spec ?? {}, spec ?? {}, networkNames(answer.known)).length > 0;
   const writesInScope = wantedWrites.filter((write) => {
     const name = `${stack}_${readServiceName(write)}`;
-    // `deploy --rollback` undoes only the services that it has changed, and skips a service that Swarm has already
+    // `deploy` undoes only the services that it has changed, and skips a service that Swarm has already
     // rolled back.
     return replaced === undefined || (replaced.has(name) && differs(write, replaced.get(name)));
   });
@@ -100,7 +102,7 @@ export async function planReturn(
   );
   const formerlyDeclared = unpackAskedSpecs(target.release).map(short);
   const source = { stack, tree: undefined, formerlyDeclared, ...splitNotes(notes) };
-  const { plan, leftAlone } = await planWhatCanReturn(source, { ...answer, writes }, { target, input: options.input });
+  const { plan, leftAlone } = await planWhatCanReturn(source, { ...answer, writes }, { ...options, target });
   const keepsData = (spec: ServiceSpec): boolean => {
     const present = mountsOf(answer.services.find(({ Spec }) => Spec.Name === spec.Name)?.Spec);
     const isTodays = (source: string) => !restored.includes(source) && present.some(({ Source }) => Source === source);

@@ -16,11 +16,16 @@ import type { RollbackTarget } from './target.ts';
 export async function readSparedServices(
   deployment: DeployContext,
   target: RollbackTarget,
-  { input, stopsCode }: ReturnOptions & { readonly stopsCode: boolean },
+  {
+    input,
+    stopsCode,
+    hasMigrated = true,
+  }: ReturnOptions & { readonly stopsCode: boolean; readonly hasMigrated?: boolean | undefined },
 ) {
   const { stack, history } = target;
-  const { skip } = input.intent;
-  const migrations = await readMigrations(deployment, target);
+  // The `--skip` of a deployment is no consent to interrupt a first start in its undo (Safety 33).
+  const skip = input.intent.command === 'undo' ? [] : input.intent.skip;
+  const migrations = hasMigrated ? await readMigrations(deployment, target) : [];
   const running = migrations.map(({ name }) => name);
   const spared = new Map<string, string>();
   // A rollback that restores volumes stops even running migrations, because the newer code must stop before the older

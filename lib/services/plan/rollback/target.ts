@@ -17,6 +17,7 @@ import type { ManagerSession } from '../../swarm/session.ts';
 import { readServices } from '../../swarm/stack-state.ts';
 import { type KeptService, unpackAskedSpecs, unpackPreviousServices } from '../record/content.ts';
 import { isSameVersion } from '../record/settle.ts';
+import { findFirstRunOf } from './undo-scope.ts';
 
 /** The version of a stack to which a rollback returns. */
 export interface RollbackTarget {
@@ -54,6 +55,8 @@ export interface TargetChoice {
    * Which earlier releases this command has found to work or to fail, as far as that is not stored yet. @default none
    */
   readonly found?: LateVerdicts;
+  /** An undo returns to what ran before the failed release, even if no release has ever succeeded. @default false */
+  readonly isUndo?: boolean;
 }
 
 /** Formats the command that rolls a stack back to this target, and restores these volumes. */
@@ -63,9 +66,13 @@ export function formatRollbackCommand({ stack, earlier, to }: TargetChoice, volu
 }
 
 /** Reads the version to which a rollback returns. @throws OperateError `NoWayBack`, `UnknownTarget`; SessionError */
-export async function readRollbackTarget(session: ManagerSession, choice: TargetChoice): Promise<RollbackTarget> {
+export async function readRollbackTarget(
+  session: ManagerSession,
+  choice: TargetChoice,
+  stored?: PreviousSpecs,
+): Promise<RollbackTarget> {
   const { stack, to } = choice;
-  const previous = await readStoredReleases(session, stack, true);
+  const previous = stored ?? (await readStoredReleases(session, stack, true));
   const target = chooseRollbackTarget(previous, choice);
   if (target !== undefined) return target;
   const history = numberReleases(previous.kept);
@@ -76,12 +83,13 @@ export async function readRollbackTarget(session: ManagerSession, choice: Target
 /** Chooses a rollback's target among the stored releases. Returns `undefined` if none has the chosen specs. */
 export function chooseRollbackTarget(
   { kept, ...now }: PreviousSpecs,
-  { stack, earlier, to, found }: TargetChoice,
+  { stack, earlier, to, found, isUndo }: TargetChoice,
 ): RollbackTarget | undefined {
   const history = numberReleases(kept, found);
   const resumed = findResumedHolder(history, { stack, earlier, to });
   const undoableReleases = listUndoableReleases(history);
-  const holder = resumed ?? (to === undefined ? undoableReleases[earlier ? 1 : 0] : findHolderRelease(history, to));
+  const chosen = to === undefined ? undoableReleases[earlier ? 1 : 0] : findHolderRelease(history, to);
+  const holder = resumed ?? chosen ?? (isUndo ? findFirstRunOf(history) : undefined);
   const before = holder === undefined ? [] : unpackPreviousServices(holder);
   if (holder === undefined || before.length === 0) return undefined;
   const release =

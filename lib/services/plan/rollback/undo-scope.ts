@@ -1,14 +1,16 @@
-/** Decides which services the undo of `deploy --rollback` may touch, and to which specs they return. */
+/** Decides which services the undo of a failed `deploy` may touch, and to which specs they return. */
 import { imageOf, nameOf, type ServiceSpec } from '../../docker/service-spec.ts';
 import { withNamedNetworks } from '../../docker/spec-parts.ts';
+import type { KeptPart } from '../../model/failure-report.ts';
 import type { StackNow } from '../../model/stack-plan.ts';
 import type { NumberedRelease } from '../../swarm/history.ts';
+import type { PreviousSpecs } from '../../swarm/manager.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import type { ServiceChange } from '../../swarm/write-log.ts';
 import { type KeptService, unpackAskedSpecs, unpackPreviousServices } from '../record/content.ts';
 
-/** What the automatic rollback of `deploy --rollback` knows about the failed deployment. */
-export interface FailedWrites {
+/** What the automatic rollback of a failed `deploy` knows about the failed deployment. */
+interface FailedWrites {
   /** The stack's services and releases as they were when the failed deployment was planned. */
   readonly before: StackNow;
   readonly changes: readonly ServiceChange[];
@@ -20,16 +22,28 @@ export interface FailedWrites {
  */
 export type ReplacedSpecs = ReadonlyMap<string, ServiceSpec | undefined>;
 
-/** The services that the undo of `deploy --rollback` may touch, and the specs to which they return. */
+/** The services that the undo of a failed `deploy` may touch, and the specs to which they return. */
 export interface UndoScope {
   /** The service specs that the failed deployment has replaced. The automatic rollback touches no other service. */
   readonly replaced: ReplacedSpecs;
   /** The stack's services with the specs that they had before the failed deployment. */
   readonly services: readonly KeptService[];
+  /** The services that keep their new version, because a return could do harm. @default none */
+  readonly staying?: readonly KeptPart[];
+  /** The stack's releases, if they were just read. Visitors get errors while the undo is planned. @default unread */
+  readonly stored?: PreviousSpecs;
+  /** False if the release has started no migration, so that none can still be running. @default true */
+  readonly hasMigrated?: boolean;
+}
+
+/** Finds the newest release, or the release of its command's first run if the user has repeated that command. */
+export function findFirstRunOf(history: readonly NumberedRelease[]): NumberedRelease | undefined {
+  const [newest] = history;
+  return history.find(({ number }) => number === newest?.about?.continues) ?? newest;
 }
 
 /**
- * Decides which services the automatic rollback of a failed `deploy --rollback` changes, and which specs they get.
+ * Decides which services the automatic rollback of a failed `deploy` changes, and which specs they get.
  * @param firstRun the history entry of the failed deployment. If the user has repeated an interrupted command, it is
  * the entry of the first attempt, whose changes are rolled back as well.
  */
@@ -52,7 +66,7 @@ export function findUndoScope(failed: FailedWrites, firstRun: NumberedRelease, i
 }
 
 /**
- * Infers from the Swarm's services which of them an interrupted `deploy --rollback` has changed, because its log of
+ * Infers from the Swarm's services which of them an interrupted `deploy` has changed, because its log of
  * changes was lost with its process.
  */
 function inferEarlierWrites(firstRun: NumberedRelease, now: StackNow): ReplacedSpecs {

@@ -4,7 +4,7 @@
  */
 import { shortName } from '../../docker/service-spec.ts';
 import { isRolledBack } from '../../follow/progress.ts';
-import type { NextStep } from '../../model/failure-report.ts';
+import type { KeptPart, NextStep } from '../../model/failure-report.ts';
 import type { DeployOutcome, StoppedOutcome } from '../../model/outcome.ts';
 import type { DataConversion, StackPlan } from '../../model/stack-plan.ts';
 import { listEarlierConversions } from '../../plan/record/earlier-conversions.ts';
@@ -21,13 +21,20 @@ interface EndedRelease {
 export function findSuspectedConversions(
   { plan, release }: EndedRelease,
   outcome: DeployOutcome | undefined,
+  kept: readonly KeptPart[],
 ): readonly DataConversion[] {
   const { conversions = [], backups = {} } = release?.about ?? {};
   const failing = listFailingServices(outcome);
   const failsAfter = (hasStarted: (service: ServiceState) => boolean, { service }: DataConversion) =>
     failing.some((one) => one.name === `${plan.stack}_${service}` && hasStarted(one));
+  // For a known database, the versions tell better whether a person's rollback would work.
+  const notUndone = kept.flatMap((part) =>
+    part.kind === 'converted' && !part.isKnownDatabase
+      ? part.services.map((service) => ({ service, volume: part.volume }))
+      : [],
+  );
   const suspects = [
-    ...conversions.filter((one) => failsAfter(hasStartedNewTask, one)),
+    ...[...notUndone, ...conversions].filter((one) => failsAfter(hasStartedNewTask, one)),
     ...listEarlierConversions(plan).filter((one) => failsAfter(({ tasks }) => tasks.some(hasStartedInVain), one)),
   ];
   const byService = new Map(suspects.map((one) => [one.service, one]));
@@ -38,7 +45,7 @@ export function findSuspectedConversions(
 const hasStartedInVain = (task: TaskState): boolean =>
   (task.state === 'failed' || task.state === 'starting') && hasTaskStarted(task);
 
-/** An automatic rollback that has brought a database's previous image back has shown that nothing was converted. */
+/** A service that works after the undo needs no advice about its data. */
 export function selectStillFailing(
   conversions: readonly DataConversion[],
   undo: DeployOutcome | undefined,
@@ -72,6 +79,7 @@ export function withConversionAdvice(
   );
   // Only a rollback names its own command line, so any other command that is unfinished can simply be repeated.
   const repeat = steps.find((step) => step.kind === 'repeat' && step.command === undefined);
-  const others = steps.filter(({ kind }) => !REPLACED_STEPS.has(kind));
-  return [repeat ?? { kind: 'fix' }, { kind: 'keepNewerImage', conversions, rollback }, ...others];
+  const questions = steps.filter((step) => step.kind === 'restore' && step.isQuestion);
+  const others = steps.filter((step) => !REPLACED_STEPS.has(step.kind) && !questions.includes(step));
+  return [...questions, repeat ?? { kind: 'fix' }, { kind: 'keepNewerImage', conversions, rollback }, ...others];
 }

@@ -1,13 +1,14 @@
 /** Sums up a failed release for the diagnosis, which `status`, `doctor`, the dashboard and the mails show. */
 
 import type { ReleaseFailure } from '../../../cluster/services/failed-releases.ts';
+import { logDecision } from '../../../operate/operator.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import { isRolledBack } from '../../follow/progress.ts';
 import type { NextStep, WriteSummary } from '../../model/failure-report.ts';
 import type { StoppedOutcome } from '../../model/outcome.ts';
 import type { NextRelease } from '../../model/planned.ts';
 import { runSideWork } from '../../model/side-work.ts';
-import type { DataConversion } from '../../model/stack-plan.ts';
+import type { DataConversion, StackPlan } from '../../model/stack-plan.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import type { ReleaseMetadata } from '../../swarm/about.ts';
 import { findStandingRelease, numberReleases } from '../../swarm/history.ts';
@@ -41,18 +42,43 @@ async function readEarlierFailure(
   about: ReleaseMetadata,
 ): Promise<ReleaseFailure | undefined> {
   if (!isRollback(about) && !about.isByHand) return undefined;
-  const loss = "can't read whether the previous release has failed";
-  const events = await runSideWork(deployment, loss, () => deployment.operator.store.stackEvents());
-  const last = events?.find(({ name, subject }) => name === 'deploy' && subject === stack);
+  const last = await readLastEvent(deployment, stack);
   if (last === undefined || (last.kind !== 'action-failed' && last.correlationId !== about.id)) return undefined;
   const { failure } = last;
   return isRollback(about) || failure?.down.length ? failure : undefined;
 }
 
+async function readLastEvent(deployment: DeployContext, stack: string) {
+  const loss = "can't read whether the previous release has failed";
+  const events = await runSideWork(deployment, loss, () => deployment.operator.store.stackEvents());
+  return events?.find(({ name, subject }) => name === 'deploy' && subject === stack);
+}
+
+/**
+ * Logs that a deployment has begun after a failed release. Until it ends, `status`, `doctor` and the mails advise waiting
+ * instead of a rollback, which would stop this deployment.
+ */
+export async function announceCorrection(deployment: DeployContext, { stack, before }: StackPlan): Promise<void> {
+  const { about, operator } = deployment;
+  if (about === undefined || (before.kept[0]?.end ?? 'good') === 'good') return;
+  const last = await readLastEvent(deployment, stack);
+  if (last?.failure === undefined) return;
+  const reason = `release ${about.number} has begun`;
+  const failure = { ...last.failure, correction: about.number };
+  await logDecision(operator, { name: 'deploy', subject: stack, reason, correlationId: about.id, failure });
+}
+
 /** Returns the earlier failure for the event of a release that has changed the services, and now waits for them. */
-export async function carryFailureOver(deployment: DeployContext, stack: string): Promise<ReleaseFailure | undefined> {
+export async function carryFailureOver(
+  deployment: DeployContext,
+  { stack, before }: StackPlan,
+): Promise<ReleaseFailure | undefined> {
   const { about } = deployment;
   if (about === undefined) return undefined;
+  if (!isRollback(about) && !about.isByHand && (before.kept[0]?.end ?? 'good') !== 'good') {
+    const { failure } = (await readLastEvent(deployment, stack)) ?? {};
+    return failure?.correction === about.number ? failure : undefined;
+  }
   const earlier = await readEarlierFailure(deployment, stack, about);
   return earlier && isRollback(about) ? { ...earlier, rollback: 'written' } : earlier;
 }

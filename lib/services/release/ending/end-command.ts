@@ -1,6 +1,6 @@
 /**
- * Ends a command that changes a stack: records how its release has ended, runs the automatic rollback of `deploy
- * --rollback` after a failure, and prints the final report.
+ * Ends a command that changes a stack: records how its release has ended, runs the automatic rollback of a
+ * failed `deploy`, and prints the final report.
  */
 import { errorMessage, isAwsError } from '../../../aws/errors.ts';
 import { OperateError } from '../../../operate/errors.ts';
@@ -8,7 +8,7 @@ import { SpecError } from '../../../spec/error.ts';
 import { shortName } from '../../docker/service-spec.ts';
 import { isRolledBack } from '../../follow/progress.ts';
 import type { Dialogue } from '../../model/dialogue.ts';
-import type { NextStep, UndoReport, WriteSummary } from '../../model/failure-report.ts';
+import type { KeptPart, NextStep, UndoReport, WriteSummary } from '../../model/failure-report.ts';
 import type { DeployOutcome } from '../../model/outcome.ts';
 import type { DeployContext } from '../../model/tools.ts';
 import { isNoManager } from '../../swarm/connection.ts';
@@ -27,6 +27,7 @@ import {
   isOvertaken,
   type JudgedFailure,
   type UndoResult,
+  withoutFutileRollback,
 } from './next-steps.ts';
 import { findStartedCode, type StartedCode } from './started-code.ts';
 import { listWrittenServices, summarizeWrites } from './summarize-writes.ts';
@@ -34,15 +35,21 @@ import { listWrittenServices, summarizeWrites } from './summarize-writes.ts';
 /** What a command does after a failure. */
 export interface FailureResponse {
   /**
-   * Chooses the commands that the report suggests after a failure. It isn't called if `deploy --rollback` rolls the
+   * Chooses the commands that the report suggests after a failure. It isn't called if `deploy` rolls the
    * stack back by itself.
    */
   advise(failure: JudgedFailure, writes: WriteSummary): Promise<readonly NextStep[]> | readonly NextStep[];
   /**
-   * Rolls the deployment back after a failure, while the command still has the stack's lock.
-   * @default the command has no `--rollback`
+   * Decides whether to roll the deployment back after a failure, while the command still has the stack's lock.
+   * @default the command undoes nothing
    */
-  readonly undo?: ((started: StartedCode) => Promise<UndoResult>) | undefined;
+  readonly chooseUndo?: ((failure: JudgedFailure) => Promise<ChosenUndo>) | undefined;
+}
+
+interface ChosenUndo {
+  readonly kept: readonly KeptPart[];
+  /** Carries out the undo. @default the release is not undone */
+  readonly run?: (() => Promise<UndoResult>) | undefined;
 }
 
 const WITHOUT_MANAGER = 'Swarm finishes by itself the updates that have begun. The other services stay as they were.';
@@ -107,7 +114,7 @@ async function endWithOutcome(
 async function endWithFailure(
   deployment: DeployContext,
   planned: Lockable,
-  { failure, advise, undo }: FailureResponse & { readonly failure: CommandFailure },
+  { failure, advise, chooseUndo }: FailureResponse & { readonly failure: CommandFailure },
 ): Promise<UndoResult | undefined> {
   const { person, writes: log } = deployment;
   const { plan, release } = planned;
@@ -117,22 +124,28 @@ async function endWithFailure(
   const writes = summarizeWrites(entries, stack, release?.about.migrations);
   const started = findStartedCode(plan, entries, failure.outcome);
   const down = failure.outcome?.down ?? [];
-  const undoes = undo !== undefined && ending.isFailure && !isOvertaken(failure);
   let nextSteps: readonly NextStep[] = [inspectStack(stack)];
   let undone: UndoResult | undefined;
-  const conversions = findSuspectedConversions(planned, failure.outcome);
-  const facts = { end: ending.end, outcome: failure.outcome, writes, conversions, target: planned.shown?.to };
+  let kept: readonly KeptPart[] = [];
+  const listConversions = () => findSuspectedConversions(planned, failure.outcome, kept);
+  const facts = { end: ending.end, outcome: failure.outcome, writes, target: planned.shown?.to };
   const record = (steps?: readonly NextStep[]) =>
-    release && logFailure(deployment, { ...facts, release, nextSteps: steps });
+    release && logFailure(deployment, { ...facts, release, conversions: listConversions(), nextSteps: steps });
   try {
-    if (!undoes && !isOvertaken(failure))
-      nextSteps = withConversionAdvice(await advise({ ...failure, started }, writes), conversions);
+    const mayUndo = ending.isFailure && !isOvertaken(failure);
+    const chosen = mayUndo ? await chooseUndo?.({ ...failure, started }) : undefined;
+    const undo = chosen?.run;
+    kept = chosen?.kept ?? [];
+    if (undo === undefined && !isOvertaken(failure)) {
+      const steps = withoutFutileRollback(await advise({ ...failure, started }, writes), kept);
+      nextSteps = withConversionAdvice(steps, listConversions());
+    }
     // The failure comes first, because the report of the outage wakes the controller, whose mail describes the failure.
-    await record(undoes ? undefined : nextSteps);
+    await record(undo ? undefined : nextSteps);
     await reportOutage(deployment, stack, down);
-    if (!undoes) return undefined;
-    undone = await undo(started);
-    const remaining = selectStillFailing(conversions, undone.outcome);
+    if (undo === undefined) return undefined;
+    undone = await undo();
+    const remaining = selectStillFailing(listConversions(), undone.outcome);
     nextSteps = withConversionAdvice(adviseAfterUndo(undone, stack, started), isOvertaken(undone) ? [] : remaining);
     // A rollback that was refused has logged nothing, so the views would keep saying that it is running.
     if (undone.outcome === undefined && !isOvertaken(undone)) await record(nextSteps);
@@ -145,13 +158,13 @@ async function endWithFailure(
       writes,
       unwritten: plan.changes.flatMap(({ kind, name }) => (kind === 'service' && !written.includes(name) ? name : [])),
       rolledBackBySwarm: listRolledBack(failure, stack).filter((name) => written.includes(name)),
-      down: (undone?.outcome === undefined ? down : listDownServices(undone.outcome)).map((name) =>
-        shortName(name, stack),
-      ),
+      down: listDownAtEnd(undone, down).map((name) => shortName(name, stack)),
+      kept,
+      visitorErrors: deployment.visitorErrors.summarize(deployment.clock.monotonic()),
       undo: undone && { writes: undoWrites, result: describeUndo(undone, failure) },
       nextSteps,
     };
-    // The automatic rollback of `deploy --rollback` (`undo`) prints no report, because the report of the failed
+    // The automatic rollback of a failed `deploy` (`undo`) prints no report, because the report of the failed
     // deployment covers it.
     if (release?.about.command !== 'undo') person.tell({ kind: 'failureReport', report });
     await unlock(deployment, planned, withProgress(ending, planned, started));
@@ -163,7 +176,9 @@ function withProgress(end: ReleaseEnd, { plan }: Lockable, started: StartedCode)
   return plan.snapshots !== undefined && started === 'nothing' ? { ...end, hasStartedNothing: true } : end;
 }
 
-function listDownServices(outcome: DeployOutcome): readonly string[] {
+function listDownAtEnd(undone: UndoResult | undefined, downBefore: readonly string[]): readonly string[] {
+  const outcome = undone?.forward?.outcome ?? undone?.outcome;
+  if (outcome === undefined) return downBefore;
   return outcome.kind === 'stopped' ? outcome.down : [];
 }
 
@@ -171,7 +186,11 @@ function listRolledBack({ outcome }: CommandFailure, stack: string): readonly st
   return (outcome?.services ?? []).filter(isRolledBack).map(({ name }) => shortName(name, stack));
 }
 
-function describeUndo({ error, outcome }: UndoResult, failure: CommandFailure): UndoReport['result'] {
+function describeUndo({ error, outcome, forward }: UndoResult, failure: CommandFailure): UndoReport['result'] {
+  if (forward !== undefined) {
+    const problem = forward.error === undefined ? undefined : errorMessage(forward.error);
+    return { kind: 'reversed', urls: forward.urls, problem };
+  }
   if (outcome?.kind === 'stopped' && outcome.incomplete !== undefined)
     return { kind: 'incomplete', reason: outcome.error.message, remedy: outcome.error.remedy };
   if (error !== undefined || outcome === undefined) {
@@ -183,7 +202,7 @@ function describeUndo({ error, outcome }: UndoResult, failure: CommandFailure): 
 }
 
 interface FailedRelease extends ReleaseEnd {
-  /** True if the deployment counts as failed, so that `--rollback` undoes it. */
+  /** False if the error says nothing against the deployed version, so that no undo is considered. */
   readonly isFailure: boolean;
 }
 

@@ -1,8 +1,9 @@
 /** Chooses what a person should run after a failed command. The step that is most likely to help comes first. */
 import { OperateError } from '../../../operate/errors.ts';
 import { replicasOf } from '../../docker/spec-parts.ts';
+import { isRolledBack } from '../../follow/progress.ts';
 import type { DataOffer } from '../../model/data-return.ts';
-import type { NextStep, WriteSummary } from '../../model/failure-report.ts';
+import type { KeptPart, NextStep, WriteSummary } from '../../model/failure-report.ts';
 import type { DeployOutcome, StoppedOutcome } from '../../model/outcome.ts';
 import { formatSkipFlags } from '../../model/skip-flags.ts';
 import type { ServiceChange } from '../../swarm/write-log.ts';
@@ -29,7 +30,7 @@ export interface WayBack {
   readonly offers: readonly DataOffer[];
 }
 
-/** How the undo of `deploy --rollback` has ended. Its `error` is `undefined` if it has succeeded. */
+/** How the undo of a failed `deploy` has ended. Its `error` is `undefined` if it has succeeded. */
 export interface UndoResult extends Pick<WayBack, 'offers'> {
   readonly error: unknown;
   /**
@@ -42,6 +43,8 @@ export interface UndoResult extends Pick<WayBack, 'offers'> {
    * version that ran before the deployment is not known to have worked, but an older version is.
    */
   readonly hasBetterTarget: boolean;
+  /** Set if the undo has broken these `urls`, so that the command has returned to the new version. */
+  readonly forward?: Pick<UndoResult, 'error' | 'outcome'> & { readonly urls: readonly string[] };
 }
 
 const errorCodeOf = (error: unknown) => (error instanceof OperateError ? error.code : undefined);
@@ -67,11 +70,31 @@ export function inspectStack(stack: string): NextStep {
   return { kind: 'inspect', command: `everswarm ps ${stack}` };
 }
 
-/** A restore discards writes, so it needs evidence that the data may have changed, and it is always the last step. */
+/** A restore discards writes, so it needs evidence that the data may have changed, and follows all other steps. */
 function offerRestore(offers: readonly DataOffer[], started: StartedCode): readonly NextStep[] {
   if (offers.length === 0 || !mayHaveChangedData(started)) return [];
   const hasOnlyRoutine = offers.every(({ isRoutine }) => isRoutine);
   return [{ kind: 'restore', offers, suspectsStart: started === 'image' || (started === 'earlier' && hasOnlyRoutine) }];
+}
+
+/**
+ * Mentions the restore although the previous version is not known to fail. It comes before all other steps, because
+ * people copy the last command.
+ */
+function askAboutRestore(offers: readonly DataOffer[], started: StartedCode): readonly NextStep[] {
+  return offerRestore(offers, started).map((step) => ({ ...step, isQuestion: true }));
+}
+
+/** Whether a service is down with its previous version, because it is unchanged or Swarm has rolled it back. */
+function failsWithPreviousVersion({ outcome }: CommandFailure, stack: string, writes: WriteSummary): boolean {
+  const written = listWrittenServices(writes).map((name) => `${stack}_${name}`);
+  const down = outcome?.services.filter(({ name }) => outcome.down.includes(name)) ?? [];
+  return down.some((service) => isRolledBack(service) || (written.length > 0 && !written.includes(service.name)));
+}
+
+/** Leaves out the advice to roll back if the undo has kept a working site on its new code, because of a migration. */
+export function withoutFutileRollback(steps: readonly NextStep[], kept: readonly KeptPart[]): readonly NextStep[] {
+  return kept.some(({ kind }) => kind === 'migrated') ? steps.filter(({ kind }) => kind !== 'rollBack') : steps;
 }
 
 export function adviseAfterDeploy(
@@ -90,36 +113,43 @@ export function adviseAfterDeploy(
   // Whether a rollback could help: this command has changed services, or it has seen services fail, which an earlier
   // command may have deployed.
   const mayRunBadVersion = listWrittenServices(writes).length > 0 || failure.outcome?.failures !== undefined;
-  return [
+  const steps: readonly NextStep[] = [
     isUnfinished(failure) ? { kind: 'repeat', command: undefined } : { kind: 'fix' },
     ...(canRollBack && mayRunBadVersion ? [{ kind: 'rollBack', command: `everswarm rollback ${stack}` } as const] : []),
-    ...offerRestore(offers, failure.started),
   ];
+  if (failsWithPreviousVersion(failure, stack, writes)) return [...steps, ...offerRestore(offers, failure.started)];
+  return [...askAboutRestore(offers, failure.started), ...steps];
 }
 
 /**
- * Chooses the next steps after the automatic rollback of `deploy --rollback`.
+ * Chooses the next steps after the automatic rollback of a failed `deploy`.
  * @param started what the failed release has started, whose work the undo can't reverse
  */
 export function adviseAfterUndo(undo: UndoResult, stack: string, started: StartedCode): readonly NextStep[] {
   const restore = offerRestore(undo.offers, started);
   // The restore is left out if its snapshots belong to an older version than the one that the automatic rollback has
   // brought back, because it would then throw away data that a working version has written.
-  const restoreOfThisRelease = undo.hasBetterTarget ? [] : restore;
-  if (undo.error === undefined) return [{ kind: 'fix' }, ...restoreOfThisRelease];
-  if (isOvertaken(undo)) return [inspectStack(stack)];
+  const question = undo.hasBetterTarget ? [] : askAboutRestore(undo.offers, started);
+  if (isOvertaken(undo.forward ?? undo)) return [inspectStack(stack)];
+  if (undo.forward !== undefined) return [{ kind: 'fix' }];
+  // An old task that Swarm has kept doesn't show that the previous version can still start on the data.
+  const mayBeDamaged = started === 'migration' || undo.outcome?.services.some(isRolledBack);
+  if (undo.error === undefined) return [...(mayBeDamaged ? question : []), { kind: 'fix' }];
   if (errorCodeOf(undo.error) === 'NoWayBack') return [{ kind: 'fix' }];
   const withoutRepeat = adviseIfRepeatIsFutile(undo.outcome, `everswarm rollback ${stack}`);
-  if (withoutRepeat !== undefined) return [...withoutRepeat, ...restoreOfThisRelease];
-  if (isUnfinished(undo) || undo.hasBetterTarget) {
-    const rollBack = { kind: 'rollBack', command: `everswarm rollback ${stack}` } as const;
-    // If the new image has migrated the data, another rollback fails as this one has.
-    const suspectsData = started === 'image' && restore.length > 0 && !isUnfinished(undo);
-    return suspectsData ? [{ kind: 'fix' }, rollBack, ...restore] : [rollBack, ...restore];
-  }
+  if (withoutRepeat !== undefined) return [...question, { kind: 'fix' }, ...withoutRepeat];
+  if (isUnfinished(undo) || undo.hasBetterTarget) return adviseAnotherRollback(undo, stack, started);
   // The automatic rollback has brought back code that worked before, and that code fails now. So the data is the likely
   // cause, but a corrected deployment comes before a restore, because it loses no writes.
   return restore.length > 0 ? [{ kind: 'fix' }, ...restore] : [inspectStack(stack), { kind: 'fix' }];
+}
+
+function adviseAnotherRollback(undo: UndoResult, stack: string, started: StartedCode): readonly NextStep[] {
+  const rollBack = { kind: 'rollBack', command: `everswarm rollback ${stack}` } as const;
+  const restore = offerRestore(undo.offers, started);
+  // If the new image has migrated the data, another rollback fails as this one has.
+  const suspectsData = started === 'image' && restore.length > 0 && !isUnfinished(undo);
+  return suspectsData ? [{ kind: 'fix' }, rollBack, ...restore] : [...askAboutRestore(undo.offers, started), rollBack];
 }
 
 /** Chooses the next steps after an incomplete rollback, unless the same command can get further later on. */

@@ -61,7 +61,7 @@ export function findInactiveServices(
 
 /**
  * Lists the services of all stacks that the plan doesn't create, update or remove. That can include services of the
- * planned stack, because a rollback leaves migrations alone, and the automatic rollback of `deploy --rollback` covers
+ * planned stack, because a rollback leaves migrations alone, and the automatic rollback of a failed `deploy` covers
  * only the services that the failed deployment has changed.
  */
 export function findUntouchedServices({ known, planned, pruned }: RuleContext): readonly ServiceOutline[] {

@@ -212,10 +212,14 @@ function outlivesTask({ Type, Source, ReadOnly }: Mount): boolean {
  * start-first updates nor automatic rollbacks as a default.
  */
 export function findUnsafeMount(spec: ServiceSpec): Mount | undefined {
+  return listUnsafeMounts(spec)[0];
+}
+
+export function listUnsafeMounts(spec: ServiceSpec): readonly Mount[] {
   const lasting = mountsOf(spec).filter(outlivesTask);
-  if (!isSharing(spec)) return lasting[0];
+  if (!isSharing(spec)) return lasting;
   const shared = outlineOf(spec).mounts.filter(({ isShared, kind }) => isShared && kind !== 'local');
-  return lasting.find(({ Source, ReadOnly }) => !ReadOnly && !shared.some(({ volume }) => volume === Source));
+  return lasting.filter(({ Source, ReadOnly }) => !ReadOnly && !shared.some(({ volume }) => volume === Source));
 }
 
 function hasHostPort(spec: ServiceSpec): boolean {

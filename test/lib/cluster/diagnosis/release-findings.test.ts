@@ -36,6 +36,12 @@ describe('the advice on a failed release', () => {
     assert.equal(command, 'everswarm deploy shop');
   });
 
+  it('is to wait while a later release runs, unless its command must have been killed', () => {
+    const running = { command: ROLLBACK, correction: 3 };
+    assert.equal(advise(running).text, 'Release 3 is running, so wait for its result.');
+    assert.equal(advise({ ...running, reportedAt: NOW - 21 * MINUTE }).command, ROLLBACK);
+  });
+
   it('no longer mentions a rollback that has failed on the converted data', () => {
     assert.match(advise({ converting, rollback: 'failed' }).text, /may have converted the data\.$/);
   });

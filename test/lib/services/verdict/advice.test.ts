@@ -71,7 +71,7 @@ async function failedDeployment({ of, takenBy, refusal, step }: Failure) {
     { cluster: serving(), containers: { runOnce } },
   );
   for (const name of ['compose.yaml', `${process.cwd()}/compose.yaml`]) world.files.set(name, COMPOSE);
-  const { exit, out, notes } = await world.runFor(3_600_000, 'deploy', 'shop', '--yes');
+  const { exit, out, notes } = await world.runFor(3_600_000, 'deploy', 'shop', '--yes', '--no-rollback');
   const reads = world.actions().filter((action) => action === 'previous').length;
   return { exit, reads, text: [...out, ...notes].join(' ').replaceAll(/ +/g, ' ') };
 }

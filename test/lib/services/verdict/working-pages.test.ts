@@ -136,7 +136,7 @@ describe('a redirect that no visitor can follow', () => {
     await run('deploy shop', 307);
     target = 'http://localhost/';
     assert.match((await run('deploy shop --rollback', 500)).said, /previous deployment runs again/);
-    await run('deploy shop', 500);
+    await run('deploy shop --no-rollback', 500);
     const { exit, said } = await run('rollback shop');
     assert.deepEqual([exit, said.includes(target)], [0, true], said);
     assert.equal((await run('deploy shop', 307)).exit, 0);
@@ -145,7 +145,7 @@ describe('a redirect that no visitor can follow', () => {
   it('fails an automatic rollback to a version that has never served', async () => {
     const run = await createSite(undefined, () => 'http://localhost/');
     await run('deploy shop', 200);
-    await run('deploy shop', 307);
+    await run('deploy shop --no-rollback', 307);
     assert.doesNotMatch((await run('deploy shop --rollback', 500)).said, /previous deployment runs again/);
   });
 
@@ -160,6 +160,9 @@ describe('a redirect that no visitor can follow', () => {
     }
     assert.equal((await run('restart shop_web')).exit, 0);
     await run('deploy shop', 200);
-    assert.deepEqual([(await run('deploy shop', 307)).exit, (await run('restart shop_web')).exit], [1, 1]);
+    assert.deepEqual(
+      [(await run('deploy shop --no-rollback', 307)).exit, (await run('restart shop_web')).exit],
+      [1, 1],
+    );
   });
 });

@@ -103,7 +103,7 @@ class AccessTeam {
     const { findings, commands } = this.#world;
     const sites = all.filter(({ isInFiles }) => isInFiles);
     const image = `app:${commands.length + 1}${oneOf(dice, ['', '', '', '-crashes', '-answers-503'])}`;
-    const words = ['deploy', 'shop', '--prune', ...oneOf(dice, [[], ['--rollback'], ['--rollback'], ['--no-wait']])];
+    const words = ['deploy', 'shop', '--prune', ...oneOf(dice, [['--no-rollback'], [], [], ['--no-wait']])];
     const opens = sites.some((site) => 'everswarm.host' in labelsOf(site) && this.#rules.wasPrivate(site.host));
     const flagsIn = (command: Command) =>
       refusalsOf(command).flatMap(({ text }) => /`(--make-public [^`]+)`/.exec(text)?.[1]?.split(' ') ?? []);

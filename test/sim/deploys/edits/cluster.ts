@@ -18,7 +18,7 @@ import { route, targets } from '../../../support/balancer.ts';
 import { withIngress } from '../../../support/ingress.ts';
 import { outputOf, type Product, warningsOf } from '../command.ts';
 import { read, write } from '../model/container.ts';
-import { APP_PORT, endpointOf, hostOf, targetPortOf } from '../model/network.ts';
+import { APP_PORT, endpointOf, hostOf, statusOfService, targetPortOf } from '../model/network.ts';
 import type { Swarm } from '../model/swarm.ts';
 import { type Checkout, composePathOf } from '../people/laptop.ts';
 import { shopAt } from '../scripts/shop.ts';
@@ -78,7 +78,7 @@ function answerVisitor(
   const [image] = swarm.serving(address.service);
   const isPortOpen = targetPortOf(swarm.services.get(address.service) ?? { spec: {} }) === APP_PORT;
   if (image === undefined || !isPortOpen) return { status: 502, server: 'awselb/2.0' };
-  return { status: image.endsWith('-503') ? 503 : 200, server: undefined };
+  return { status: statusOfService(swarm, address.service), server: undefined };
 }
 
 function describeBalancer(swarm: Swarm): BalancerSeen {

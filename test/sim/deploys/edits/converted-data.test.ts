@@ -32,6 +32,7 @@ describe('a database whose new image converts the data and crashes', () => {
     const { run, readFailure, databaseOf } = await openShop();
     const { said } = await run(1, 'deploy shop', shop('8.4', OLD_OPTION));
     assert.match(said, CORRECTION_FIRST);
+    assert.match(said, /db stays on the new version, because its new image may have converted the data in shop_data/);
     assert.doesNotMatch(said, PLAIN_ROLLBACK);
     const { converting, command } = (await readFailure()) ?? {};
     assert.deepEqual([converting, command], [['shop_db'], undefined]);
@@ -46,8 +47,7 @@ describe('a database whose new image converts the data and crashes', () => {
   });
 
   for (const [what, lines] of [
-    ['`rollback`', ['deploy shop', 'rollback shop']],
-    ['`deploy --rollback`', ['deploy shop --rollback']],
+    ['`rollback`', ['deploy shop --no-rollback', 'rollback shop']],
     ['the rollback of a release that nobody waited for', ['deploy shop --no-wait', 'rollback shop']],
   ] as const) {
     it(`is sent back to the newer image after ${what} has failed`, async () => {
@@ -66,10 +66,10 @@ describe('a database whose new image converts the data and crashes', () => {
 
   it('is also offered the snapshot from before the conversion, if a later release has taken another', async () => {
     const { run, imageOf: runningImageOf } = await openShop();
-    await run(1, 'deploy shop', shop('8.4', OLD_OPTION));
+    await run(1, 'deploy shop --no-rollback', shop('8.4', OLD_OPTION));
     await run(1, 'rollback shop');
     const { said } = await run(1, 'deploy shop', shop('8.4', { OLD_OPTION: '2' }));
-    await run(0, /.*everswarm (rollback .*)$/.exec(said)?.[1] ?? assert.fail(said));
+    await run(0, /.*everswarm (rollback shop --restore \S+( --backup \S+)?)/.exec(said)?.[1] ?? assert.fail(said));
     assert.equal(runningImageOf('db'), 'mysql:8.0');
   });
 
@@ -110,23 +110,18 @@ describe('a failed release that has converted nothing', () => {
   ] as const) {
     it(`still gets the advice to roll back: ${what}`, async () => {
       const { run, readFailure } = await openShop(first);
-      const { said } = await run(1, 'deploy shop', second);
+      const { said } = await run(1, 'deploy shop --no-rollback', second);
       assert.match(said, PLAIN_ROLLBACK);
       assert.doesNotMatch(said, NEWER_IMAGE);
       assert.equal((await readFailure())?.command, 'everswarm rollback shop');
     });
   }
 
-  it('hears of no conversion once the previous image runs again', async () => {
-    const { run } = await openShop();
-    assert.doesNotMatch((await run(1, 'deploy shop --rollback', shop('8.4', MISCONFIGURED))).said, NEWER_IMAGE);
-  });
-
   it('hears of no conversion that an earlier release has finished', async () => {
     const { run } = await openShop();
     await run(1, 'deploy shop', shop('8.4', OLD_OPTION));
     await run(0, 'deploy shop', shop('8.4'));
-    assert.match((await run(1, 'deploy shop', shop('8.4', MISCONFIGURED))).said, PLAIN_ROLLBACK);
+    assert.match((await run(1, 'deploy shop --no-rollback', shop('8.4', MISCONFIGURED))).said, PLAIN_ROLLBACK);
   });
 });
 

@@ -63,7 +63,10 @@ describe('a renamed volume for files that a build makes again', () => {
     it(`holds up no return at ${path}, and keeps its disk`, async () => {
       const { run, world, visit, imageOf } = await openCluster();
       await run(0, DEPLOY, shop('app:1', `old:${path}`, UPLOADS));
-      const { warnings } = await run(1, `${RENAME} --rollback`, shop('app:2-answers-503', `new:${path}`, UPLOADS));
+      // The image stays the same, because an undo starts no older image of a registry on the uploads.
+      world.swarm.statusOf = ({ spec }) => (JSON.stringify(spec).includes('shop_new') ? 503 : 200);
+      const { warnings } = await run(1, RENAME, shop('app:1', `new:${path}`, UPLOADS));
+      world.swarm.statusOf = undefined;
       assert.match(warnings, /stays in shop_new/);
       assert.equal(visit(), 200);
       await run(0, RENAME, shop('app:3', `new:${path}`, UPLOADS));
@@ -95,7 +98,7 @@ describe('a renamed volume for files that a build makes again', () => {
   it("holds up no return while its first task doesn't become healthy", async () => {
     const { run, imageOf } = await openCluster();
     await run(0, DEPLOY, shop('app:1', 'old:/app/node_modules'));
-    await run(3, `${RENAME} --timeout 20s`, shop('app:2-slow', 'new:/app/node_modules'));
+    await run(3, `${RENAME} --no-rollback --timeout 20s`, shop('app:2-slow', 'new:/app/node_modules'));
     await run(0, 'rollback shop');
     assert.equal(imageOf('web'), 'app:1');
   });

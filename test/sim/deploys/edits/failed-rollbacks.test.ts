@@ -11,7 +11,7 @@ for (const [what, exit, image] of [
   it(`a ${what} release still counts as running after Swarm has undone its rollback`, async () => {
     const { run, world, imageOf } = await openCluster();
     await run(0, 'deploy shop', compose({ web: site('app:1') }));
-    await run(exit, 'deploy shop', compose({ web: site(image) }));
+    await run(exit, 'deploy shop --no-rollback', compose({ web: site(image) }));
     await world.rest(120);
     world.swarm.on('start', (task) => {
       if (task.spec.TaskTemplate?.ContainerSpec?.Image?.includes('app:1'))

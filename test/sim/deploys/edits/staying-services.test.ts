@@ -74,7 +74,7 @@ describe('a database that has moved to a new disk', () => {
 
   it('keeps that disk if Swarm has forgotten too much of its past', async () => {
     const { run, world } = await openShop();
-    await run(1, UPGRADE, upgraded({ more: BROKEN }));
+    await run(1, `${UPGRADE} --no-rollback`, upgraded({ more: BROKEN }));
     await world.rest(900);
     await run(3, 'rollback shop');
   });
@@ -105,7 +105,7 @@ describe('a database that has moved to a new disk', () => {
   it('keeps that disk if only a later release has never worked on it', async () => {
     const { run, databaseOf } = await openShop();
     await run(0, UPGRADE, upgraded());
-    await run(1, 'deploy shop', upgraded({ more: BROKEN }));
+    await run(1, 'deploy shop --no-rollback', upgraded({ more: BROKEN }));
     await run(3, 'rollback shop --to 1');
     assert.equal(databaseOf('db'), undefined);
   });

@@ -10,7 +10,7 @@ import { closed, compose, type Entries, HOST, server, site } from './files.ts';
 const UPLOADS = 'uploads:/app/uploads';
 const PASSWORD = 'Zq7x81Mw';
 const ENV = `DB_PASSWORD=${PASSWORD}\nSECRET_KEY=k8Jw2nQp5vXz\n`;
-const CI = 'deploy shop --rollback';
+const CI = 'deploy shop';
 const PRUNE = `${CI} --prune`;
 
 const web = (image = 'app:1', more = {}) =>
@@ -232,8 +232,8 @@ describe('thirty ordinary edits lose no data, and meet no false refusal or warni
     status: 404,
   });
 
-  edit('30: a bad release with a new service is undone, fixed and rolled back', [
-    { exit: 1, file: shop({ web: web('app:2-answers-503'), search }), says: /The previous deployment runs again/ },
+  edit('30: a bad release with a new service is undone as far as it is safe, fixed and rolled back', [
+    { exit: 1, file: shop({ web: web('app:2-answers-503'), search }), says: /web stays on the new version/ },
     passes(shop({ web: web('app:3'), search })),
     warns(/this stops search/, undefined, { line: 'rollback shop' }),
   ]);

@@ -87,10 +87,12 @@ describe('a database in a return', () => {
     const { run, databaseOf } = await openCluster();
     await run(0, 'deploy shop', old);
     const inPlace = compose({ web: site('app:2'), db: server('postgres:17', `data:${PG}`) });
-    for (const file of [inPlace, upgraded({ environment: { MISCONFIGURED: '1' } })]) {
-      await run(1, `${UNDO} --skip shop_data`, file);
-      assert.equal(databaseOf('db'), 1);
-    }
+    // Only a person starts the older image on the disk that the newer image has opened.
+    await run(1, 'deploy shop --no-rollback --skip shop_data', inPlace);
+    await run(0, 'rollback shop');
+    assert.equal(databaseOf('db'), 1);
+    await run(1, `${UNDO} --skip shop_data`, upgraded({ environment: { MISCONFIGURED: '1' } }));
+    assert.equal(databaseOf('db'), 1);
   });
 });
 
@@ -103,7 +105,7 @@ describe("a service whose former version can't start", () => {
       compose({ web: site('app:1'), worker: server('app:1', UPLOADS, { deploy: { replicas: 2 } }) }),
     );
     await run(0, 'deploy shop --prune', compose({ web: site('app:1') }));
-    await run(1, 'deploy shop', compose({ web: site(BAD), worker: server('app:2', UPLOADS) }));
+    await run(1, 'deploy shop --no-rollback', compose({ web: site(BAD), worker: server('app:2', UPLOADS) }));
     const { said } = await run(3, 'rollback shop --to 1');
     assert.match(said, /worker stays as it is, because its former version can't start.*except for worker/);
     assert.deepEqual([visit(), imageOf('worker')], [200, 'app:2']);

@@ -89,7 +89,7 @@ describe('`deploy --from` another stack', () => {
     using team = await openTeam(SHOP);
     await team.run(0, 'deploy staging');
     team.commit('Break it', { version: 'crashes' });
-    await team.run(1, 'deploy staging');
+    await team.run(1, 'deploy staging --no-rollback');
     await team.refuses(PROMOTE, /release 2 of staging has failed/);
     await team.run(0, 'rollback staging');
     await team.run(0, 'deploy staging --no-wait');

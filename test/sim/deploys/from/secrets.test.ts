@@ -186,7 +186,7 @@ describe('`deploy --from` the stack itself', () => {
     await team.run(0, APPLY);
     assert.equal(team.valueOf('shop_web', 'KEY'), 'live-key-2');
     team.commit('Break it', { version: 'crashes' });
-    await team.run(1, 'deploy');
+    await team.run(1, 'deploy --no-rollback');
     await team.refuses(APPLY, /release \d of shop has failed/);
   });
 });

@@ -55,7 +55,18 @@ export function answerTo(swarm: Swarm, host: string): PageAnswer {
   // No version works on the data that a damaging migration has left.
   const work = swarm.engines.disks.get(`${service?.stack}_data`)?.store.database.work ?? [];
   const isDamaged = work.some((migration) => migration.endsWith('-migration-damages'));
-  return { status: isDamaged || image.endsWith('-answers-503') ? 503 : 200, server: undefined };
+  if (isDamaged) return { status: 503, server: undefined };
+  const lacksColumn = work.some((one) => one.endsWith('-worker-fails') && versionOf(one) > versionOf(image));
+  return { status: lacksColumn ? 500 : statusOfService(swarm, service?.name ?? ''), server: undefined };
+}
+
+const versionOf = (image: string): number => Number(/:(\d+)/.exec(image)?.[1]);
+
+/** The status with which the newest running task of a service answers. */
+export function statusOfService(swarm: Swarm, name: string): number {
+  const task = swarm.services.get(name)?.tasks.find(({ phase }) => phase === 'running');
+  const [image = ''] = swarm.serving(name);
+  return (task && swarm.statusOf?.(task)) ?? Number(/-(50[03])$/.exec(image)?.[1] ?? 200);
 }
 
 export function ingressUse(swarm: Swarm): NetworkUse {

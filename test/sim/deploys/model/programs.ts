@@ -14,7 +14,10 @@ export type Flaw =
   | 'migration-is-long'
   | `migration-takes-${number}s${'' | '-slow' | '-answers-503'}`
   | 'migration-damages'
+  | 'answers-500'
   | 'answers-503'
+  /** The migration drops a column without which older versions answer 500, and the worker crashes. */
+  | 'drops-column-and-worker-fails'
   | 'stops-slowly';
 
 /** What a task does in time. `Image` says which files it writes. */
@@ -34,7 +37,8 @@ export function startProgram(swarm: Swarm, spec: ServiceSpec, container: Contain
   const seconds = name === 'web' && has('slow') ? 70 : 2;
   const fitsData =
     !migratesAtStart(spec) || migrateAtStart(swarm.engines.disks.get(`${stack}_data`)?.store.database, image);
-  const end = name === 'web' && (has('crashes') || !fitsData) ? 'failed' : 'running';
+  const crashes = name === 'web' ? has('crashes') || !fitsData : name === 'worker' && image.endsWith('-worker-fails');
+  const end = crashes ? 'failed' : 'running';
   const stopSeconds = name === 'worker' && has('stops-slowly') ? 120 : 0;
   return { stopSeconds, phaseAt: (age) => (age < seconds ? 'starting' : end) };
 }

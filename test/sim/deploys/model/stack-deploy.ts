@@ -64,7 +64,9 @@ const FILE = z.strictObject({
         .strictObject({
           replicas: z.number().default(1),
           labels: PAIRS,
-          update_config: z.strictObject({ order: z.literal('stop-first') }).optional(),
+          update_config: z
+            .strictObject({ order: z.literal('stop-first'), failure_action: z.literal('pause').optional() })
+            .optional(),
           restart_policy: z.strictObject({ condition: z.literal('none') }).optional(),
           resources: z.strictObject({ reservations: z.strictObject({ memory: GIGABYTES }) }).optional(),
           placement: z.strictObject({ constraints: z.array(z.string()).default([]) }).prefault({}),
@@ -120,7 +122,9 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
         Placement: { Constraints: deploy.placement.constraints },
       },
       Mode: { Replicated: { Replicas: deploy.replicas } },
-      ...(deploy.update_config && { UpdateConfig: { Order: deploy.update_config.order } }),
+      ...(deploy.update_config && {
+        UpdateConfig: { Order: deploy.update_config.order, FailureAction: deploy.update_config.failure_action },
+      }),
       EndpointSpec: ports ? { Ports: [{ Protocol: 'tcp', TargetPort: Number(ports[0]), PublishMode: 'ingress' }] } : {},
     }),
   );

@@ -52,6 +52,8 @@ export class Swarm extends EventEmitter<{
   foreignTasks = 0;
   /** Which tasks fail instead of running, whatever their program is. */
   crashes: ((task: Task) => boolean) | undefined;
+  /** The HTTP status with which a running task answers. @default its image's flaw decides */
+  statusOf: ((task: Task) => number) | undefined;
   readonly #startProgram: ProgramStarter;
   #count = 0;
 

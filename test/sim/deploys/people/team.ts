@@ -17,7 +17,7 @@ export interface Deployment {
   readonly clone: Clone;
   readonly prune: boolean;
   readonly skip: string[];
-  /** The command has `--rollback`. @default false */
+  /** False gives the command `--no-rollback`. @default true */
   readonly undoes?: boolean;
 }
 
@@ -71,7 +71,7 @@ export class Team {
   async deploy(deployment: Deployment, release?: Seams): Promise<Reply> {
     const { stack: name, isNamed, clone, prune, skip, project, undoes } = deployment;
     const words = ['deploy', ...(isNamed ? [name] : []), ...(prune ? ['--prune'] : []), ...skipping(skip)];
-    if (undoes) words.push('--rollback');
+    if (undoes === false) words.push('--no-rollback');
     const checkout = { project: structuredClone(project), clone, folder: isNamed ? 'shop' : name };
     const isOld = release !== undefined;
     const reply = await this.#run('deployments', { words, stack: name, checkout, isOld }, release);

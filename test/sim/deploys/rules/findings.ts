@@ -28,8 +28,9 @@ export const RULES = {
   'snapshot-first': 'a new image follows a snapshot, or a line that says why AWS allows no routine one',
   'needless-restore': 'a deployment offers its snapshot only if a task has started since then',
   // `undo-rules.ts`
-  'undoes-its-own': '`deploy --rollback` gives each service that it wrote the replaced spec, and touches no other',
+  'undoes-its-own': 'an undo gives each service that it wrote the replaced spec, and touches no other',
   'undo-serves': 'a site that worked before a release works after its undo, unless a migration has done damage',
+  'undo-is-no-worse': 'an undo never makes things worse: a site that works before the undo works after it',
   'true-ending': 'the last lines of a failed command name the services that it wrote, and what to run',
   // `return-rules.ts`
   'older-disk': 'no return swaps a disk that has served for an older one, unless a person names it (Safety 28)',

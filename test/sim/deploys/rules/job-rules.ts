@@ -32,7 +32,7 @@ function listRightStates({ command, written, before }: JobDeployment, name: stri
   return command.exit === 0 ? [ABSENT] : [ABSENT, unpruned];
 }
 
-/** Compares the cron jobs of the model with people's files. `undoes-its-own` judges those of `deploy --rollback`. */
+/** Compares the cron jobs of the model with people's files. `undoes-its-own` judges those of `deploy`. */
 export class JobRules {
   readonly #world: World;
   readonly #targets: TargetRules;

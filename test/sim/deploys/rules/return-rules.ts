@@ -36,7 +36,7 @@ function disksWithData(container: Container): readonly Mounted[] {
   return container.image.data.map((file) => mountFor(container, file)).filter(({ store }) => store.kind === 'disk');
 }
 
-/** Judges each return, which is a `rollback` or the undo of `deploy --rollback`, by what the model has served. */
+/** Judges each return, which is a `rollback` or the undo of a failed `deploy`, by what the model has served. */
 export class ReturnRules {
   readonly #world: World;
   readonly #targets: TargetRules;

@@ -122,7 +122,7 @@ export class TargetRules {
     const [, number] = [...outputOf(command).matchAll(/\(release (\d+)\)/g)].at(-1) ?? [];
     const named = all.find((one) => one.number === Number(number));
     this.#targets.set(command, named);
-    // `undoes-its-own` judges `deploy --rollback`.
+    // `undoes-its-own` judges `deploy`.
     if (command.checkout !== undefined) return named;
     const { rule, right } = this.#rightTargets(command, all);
     const numbers = right.map((one) => one?.number ?? 'none').join(' or ');

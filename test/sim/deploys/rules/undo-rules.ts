@@ -1,6 +1,6 @@
 import { imageOf, type ServiceSpec } from '../../../../lib/services/docker/service-spec.ts';
 import { withoutDigest } from '../../../../lib/services/docker/spec-parts.ts';
-import { type Command, hasMetFault, outputOf } from '../command.ts';
+import { type Command, hasMetFault, mayUndo, outputOf } from '../command.ts';
 import { answerTo } from '../model/network.ts';
 import type { World } from '../world.ts';
 import { appOf, shapeOf } from './serving.ts';
@@ -8,7 +8,7 @@ import { appOf, shapeOf } from './serving.ts';
 /** A write to a service, as the model of the Swarm has seen it. */
 interface SeenWrite {
   readonly command: Command;
-  /** It belongs to the second release of `deploy --rollback`. */
+  /** It belongs to the second release of a failed `deploy`. */
   readonly isUndo: boolean;
   readonly name: string;
   readonly replaced: ServiceSpec | undefined;
@@ -21,7 +21,7 @@ const LAST_LINES = 7;
 /** The time that a task needs to start once a stall has ended. */
 const START_MS = 3_000;
 
-/** Compares the undo of `deploy --rollback`, and the last lines of failed commands, with the model's writes. */
+/** Compares the undo of a failed `deploy`, and the last lines of failed commands, with the model's writes. */
 export class UndoRules {
   readonly #world: World;
   readonly #writes: SeenWrite[] = [];
@@ -30,12 +30,18 @@ export class UndoRules {
 
   /** The commands that have begun on a working site. */
   readonly #foundWorking = new Set<Command>();
+  /** The commands whose undo has begun on a working site. */
+  readonly #undidWorking = new Set<Command>();
 
   constructor(world: World) {
     this.#world = world;
     world.on(
       'begin',
       (command) => command.releases.length === 1 && this.#isSettledSite(command) && this.#foundWorking.add(command),
+    );
+    world.on(
+      'begin',
+      (command) => command.releases.length === 2 && this.#isSettledSite(command) && this.#undidWorking.add(command),
     );
     world.on('begin', (command) => void (this.#begun.at(-1) === command || this.#begun.push(command)));
     world.on('end', (command) => this.#ended(command));
@@ -48,18 +54,18 @@ export class UndoRules {
     if (command === undefined || !write.name.startsWith(`${command.stack}_`)) return;
     const isUndo = command.releases.length > 1;
     this.#writes.push({ ...write, command, isUndo });
-    if (!isUndo) return;
+    // A third release goes forward again, because the undo has broken the site.
+    if (command.releases.length !== 2) return;
     const right = this.#shapesBefore(command, write.name);
     const what = `the undo gives ${write.name} ${shapeOf(write.spec)}, but the command replaced ${right.join(' or ') || 'nothing'}`;
     findings.check('undoes-its-own', right.includes(shapeOf(write.spec)), what);
     findings.count('writes of an undo');
   }
 
-  /** The runs of a `deploy --rollback` that a person has repeated after a fault, the newest first. */
+  /** The runs of a `deploy` that a person has repeated after a fault, the newest first. */
   #runsOf(command: Command): readonly Command[] {
     const former = this.#begun[this.#begun.indexOf(command) - 1];
-    const isSame =
-      former?.words.includes('--rollback') && appOf(former.checkout?.project) === appOf(command.checkout?.project);
+    const isSame = former && mayUndo(former) && appOf(former.checkout?.project) === appOf(command.checkout?.project);
     return former && isSame && former.exit !== 0 ? [command, ...this.#runsOf(former)] : [command];
   }
 
@@ -72,7 +78,7 @@ export class UndoRules {
   }
 
   #ended(command: Command): void {
-    const { words, exit, releases } = command;
+    const { exit, releases } = command;
     if (exit === 0 || releases.length === 0) return;
     this.#checkLastLines(command);
     const isOvertaken = this.#begun.findLast(({ stack }) => stack === command.stack) !== command;
@@ -81,7 +87,7 @@ export class UndoRules {
     const blamesOthers = outputOf(command).includes('another person');
     this.#world.findings.check('true-ending', hasCompany || !blamesOthers, 'it blames a person who does not exist');
     const isInterrupted = hasMetFault(command) && command.fault?.kind === 'interrupted';
-    if (!words.includes('--rollback') || isInterrupted) return;
+    if (!mayUndo(command) || isInterrupted) return;
     this.#checkUndone(command);
     if (!hasCompany) this.#checkSite(command);
   }
@@ -103,20 +109,30 @@ export class UndoRules {
     const { findings, swarm } = this.#world;
     const isDamaging = /-migration-damages|-drops-column/.test(appOf(command.checkout?.project) ?? '');
     const isStalled = swarm.now() < swarm.stalledUntil + START_MS;
-    if (!this.#foundWorking.has(command) || isDamaging || isStalled) return;
+    if (isStalled) return;
     const isStarting = this.#world.swarm.services
       .get(`${command.stack}_web`)
       ?.tasks.some(({ phase, spec }) => phase === 'starting' && imageOf(spec).includes('-slow'));
     // A person's own `--timeout` can be shorter than the start of the previous version.
     const hasTimeout = command.words.includes('--timeout') || command.fault?.kind === 'stalled';
     if (isStarting && hasTimeout) return;
-    findings.check('undo-serves', this.#statusOf(command) === 200, `visitors get ${this.#statusOf(command)}`);
+    const status = this.#statusOf(command);
+    if (this.#undidWorking.has(command)) findings.check('undo-is-no-worse', status === 200, `visitors get ${status}`);
+    if (!this.#foundWorking.has(command) || isDamaging) return;
+    findings.check('undo-serves', status === 200, `visitors get ${status}`);
     findings.count(`sites checked after an undo${hasMetFault(command) ? ' with a fault' : ''}`);
   }
 
   #checkUndone(command: Command): void {
     const { swarm, findings } = this.#world;
     const own = this.#writes.filter((one) => one.command === command && STATELESS.test(one.name));
+    // A release may stay if it has migrated and its site works, or if the site was broken before it.
+    const hasMigrated = swarm.engines.disks
+      .get(`${command.stack}_data`)
+      ?.store.database.work.includes(appOf(command.checkout?.project) ?? '');
+    const servesNewCode = swarm.serving(`${command.stack}_web`).includes(appOf(command.checkout?.project) ?? '');
+    if (hasMigrated && servesNewCode && this.#statusOf(command) === 200) return;
+    if (command.releases.length === 1 && !this.#foundWorking.has(command)) return;
     if (command.releases.length === 1) {
       findings.check('undoes-its-own', command.exit !== 1 || own.length === 0, 'it does not undo its release');
       return;

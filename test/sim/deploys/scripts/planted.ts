@@ -132,7 +132,7 @@ export const SCRIPTED_BUGS: readonly ScriptedBug[] = [
 ];
 
 const RETURN_MISSES_JOB = changedPlans((plan, command) => {
-  // The undo of `deploy --rollback` makes its plan before it begins the command's second release.
+  // The undo of a failed `deploy` makes its plan before it begins the command's second release.
   const isReturn = command.words[0] === 'rollback' || command.releases.length > 0;
   const writes = plan.writes.filter((write) => !String(Object(write).id).startsWith('shop_dump@'));
   return isReturn ? { ...plan, writes } : plan;

@@ -35,8 +35,17 @@ export const ADVISED_RESTORE = 'rollback shop AS-ADVISED';
 export const FROM_BACKUP = 'volumes restore shop_data --backup SNAPSHOT';
 export const COPY = 'volumes restore staging_data --from shop_data';
 
-const FLAWS = ['crashes', 'slow', 'migration-fails', 'migration-is-long', 'answers-503', 'stops-slowly'] as const;
-const FLAGS = ['', '', '--rollback', '--rollback --timeout 60s', '--timeout 90s', '--no-wait', '--prune'];
+const FLAWS = [
+  'crashes',
+  'slow',
+  'migration-fails',
+  'migration-is-long',
+  'answers-500',
+  'answers-503',
+  'stops-slowly',
+  'drops-column-and-worker-fails',
+] as const;
+const FLAGS = ['--no-rollback', '', '', '--timeout 60s', '--no-rollback --timeout 90s', '--no-wait', '--prune'];
 const OTHERS: readonly (readonly string[])[] = [
   ['rollback shop'],
   ['rollback shop'],

@@ -50,7 +50,7 @@ describe('an old task that uses its grace period', () => {
 
   it('does not excuse a new task that never gets healthy', async () => {
     const { text } = await deploy({ stops: 20, becomes: 'starting' }, '--rollback', '--timeout', '90s');
-    assert.match(text, /has been down.*Rolling shop back/s);
+    assert.match(text, /has been down.*Now web is down/s);
   });
 
   it('excuses nothing after that period, or if its machine is lost', async () => {

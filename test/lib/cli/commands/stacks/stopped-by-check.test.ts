@@ -53,27 +53,27 @@ describe('a server with on-failure that exits with 0 when Docker stops it for it
   for (const isCheckInImage of [false, true]) {
     it(`fails the release, and returns with a rollback (check in the image: ${isCheckInImage})`, async () => {
       const { run } = await openShop({ wasUnhealthy: true, isCheckInImage });
-      assert.deepEqual(await run('deploy'), [1, 'nginx:2']);
+      assert.deepEqual(await run('deploy', '--no-rollback'), [1, 'nginx:2']);
       assert.deepEqual(await run('rollback'), [0, 'nginx:1']);
     });
   }
 
   it('gives way to a good version, whose rollback skips the bad one', async () => {
     const { run, giveImage } = await openShop({ wasUnhealthy: true });
-    await run('deploy');
+    await run('deploy', '--no-rollback');
     giveImage('nginx:3');
     assert.deepEqual(await run('deploy'), [0, 'nginx:3']);
     assert.deepEqual(await run('rollback'), [0, 'nginx:1']);
   });
 
-  it('returns with deploy --rollback', async () => {
+  it('is undone by default', async () => {
     const { run } = await openShop({ wasUnhealthy: true });
-    assert.deepEqual(await run('deploy', '--rollback'), [1, 'nginx:1']);
+    assert.deepEqual(await run('deploy'), [1, 'nginx:1']);
   });
 
   it('is no success when the command is repeated', async () => {
     const { run } = await openShop({ wasUnhealthy: true });
-    await run('deploy');
+    await run('deploy', '--no-rollback');
     assert.deepEqual(await run('deploy'), [1, 'nginx:2']);
     assert.deepEqual(await run('rollback'), [0, 'nginx:1']);
   });
