@@ -9,7 +9,7 @@ export interface Checks {
 /** By the numbers in docs/dev/guarantees.md. */
 export const GUARANTEES: Readonly<Record<number, Checks>> = {
   1: { rules: ['one-per-logical-id', 'own-attachment', 'no-more-than-declared'] },
-  2: { rules: ['quorum-is-kept', 'others-work-first', 'outage-needs-consent'] },
+  2: { rules: ['quorum-is-kept', 'others-work-first', 'outage-needs-consent', 'successor-can-launch'] },
   3: { tests: ['is launched even if all managers are missing', 'survives the loss of all managers at once'] },
   4: { rules: ['one-swarm'] },
   5: { rules: ['demoted-before-joined'] },

@@ -20,7 +20,14 @@ export interface SentCall {
 export interface CallListener {
   /** Runs right before the call takes effect. */
   reaching(sent: SentCall): void;
-  answered(invocation: Invocation, name: string, outcome: { readonly answer?: object; readonly error?: unknown }): void;
+  answered(invocation: Invocation, name: string, outcome: CallOutcome): void;
+}
+
+/** How a call has ended for its caller. */
+export interface CallOutcome {
+  readonly input: object;
+  readonly answer?: object;
+  readonly error?: unknown;
 }
 
 interface LayerParts {
@@ -80,10 +87,10 @@ export class AwsLayer {
       // The product's timeout for each try is 5 s (lib/aws/clients.ts).
       if (latency > 5_000) throw awsError('TimeoutError', undefined, 'no answer within 5 s');
       if (lost) throw awsError('ECONNRESET', undefined, 'the connection broke before the answer arrived');
-      listener.answered(invocation, name, { answer });
+      listener.answered(invocation, name, { input, answer });
       return answer;
     } catch (error) {
-      listener.answered(invocation, name, { error });
+      listener.answered(invocation, name, { input, error });
       throw error;
     }
   }

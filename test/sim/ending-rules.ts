@@ -3,6 +3,7 @@ import type { Instance } from '../../lab/region/ec2/model.ts';
 import { clusterDocument } from '../../lib/aws/ssm/documents/documents.ts';
 import { TAG } from '../../lib/base/names.ts';
 import type { RuleParts } from './invariants.ts';
+import { RefusedLaunches } from './outages/refused-launches.ts';
 import { HOST_FAILED_FOR, lacksSnapshot } from './outages/rules.ts';
 import type { Truth } from './truth.ts';
 
@@ -55,6 +56,7 @@ interface Life {
 
 /** Rules for ending machines and removing nodes: never because of a single observation, and never two at once. */
 export class EndingRules {
+  readonly refusedLaunches: RefusedLaunches;
   readonly #parts: Parts;
   readonly #lives = new Map<string, Life>();
   /** When the member at each address last worked. */
@@ -70,6 +72,7 @@ export class EndingRules {
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.refusedLaunches = new RefusedLaunches(parts.inside.ec2);
   }
 
   /** Must run after any change of a machine or the Swarm. */
@@ -143,7 +146,10 @@ export class EndingRules {
     }
   }
 
-  /** Without a quorum, a manager on a failed host ends only after EC2's time and a snapshot, and one at a time. */
+  /**
+   * Without a quorum, a manager on a failed host ends only after EC2's time and a snapshot, one at a time,
+   * and only if a new machine may launch.
+   */
   #endsWithoutQuorum(instance: Instance, heldBack: number): void {
     const { inside, now, report } = this.#parts;
     const { id, hostFailedAt = now() } = instance;
@@ -152,6 +158,8 @@ export class EndingRules {
     }
     if (heldBack > 0) return;
     if (lacksSnapshot(inside, id)) report('outage-has-a-snapshot', `the controller ends ${id} without one`);
+    const refusal = this.refusedLaunches.describeWidespreadRefusal();
+    if (refusal !== undefined) report('successor-can-launch', `the controller ends ${id} although ${refusal}`);
     const previous = this.#replaced;
     if (previous !== undefined && previous.instance.id !== id && now() - previous.at < SUCCESSOR_AWAITED_FOR) {
       report('others-work-first', `the controller ends ${id} before ${previous.instance.id} has a successor`);

@@ -216,7 +216,8 @@ export async function createWorld(options: WorldOptions): Promise<World> {
         if (name === 'RunInstances') removal.launches(invocation, input);
         intentRules.called(invocation.name, name, input);
       },
-      answered(invocation, name, { error }) {
+      answered(invocation, name, { input, error }) {
+        if (name === 'RunInstances') endingRules.refusedLaunches.note(input, error);
         if (error !== undefined) timeline.add('call', `${invocation.name} ${name} fails: ${String(error)}`);
       },
     },

@@ -7,6 +7,7 @@ import { volumeSubject } from '../disks/disks.ts';
 import { findOutageConsent } from '../groups/only-manager.ts';
 import { isManagedAlone, listFailedHostsWithoutQuorum, type ManagerOnFailedHost } from '../health/failed-host.ts';
 import { chooseFailedHostTurn, doChecksKeepFailing, type FailedHostTurn } from '../health/failed-host-turn.ts';
+import { addLaunchRemedy } from '../launches/launch-remedies.ts';
 import { LIMITS } from '../limits.ts';
 import { type DiagnosisFacts, type FindingSource, findVolumesAt, type HeldAction, listHoldSymptoms } from './facts.ts';
 import { askToRun, type FindingStep, leaveToController, SYMPTOM, toSentence } from './finding.ts';
@@ -14,6 +15,9 @@ import { canVote, describeMachineState, formatInstanceCommand, listManagers } fr
 import { describeQuorumLoss, listQuorumLossSymptoms } from './swarm-findings.ts';
 
 type Failures = readonly ManagerOnFailedHost[];
+type RefusedLaunch = Extract<FailedHostTurn, { kind: 'launchRefused' }>;
+/** The turns after which the controller continues without a person. */
+type AutomaticTurn = Exclude<FailedHostTurn, RefusedLaunch | { kind: 'nobody' }>;
 
 const FIX_REFUSAL = 'Fix the cause of that refusal, and the controller continues within five minutes.';
 const CHECKS_FAIL =
@@ -101,12 +105,13 @@ function chooseStep(facts: DiagnosisFacts, failures: Failures): FindingStep {
   }
   const turn = chooseFailedHostTurn(cluster, failures);
   if (turn.kind === 'nobody') return adviseOnKeptMachines(cluster, failures, 'a new machine would probably not start');
+  if (turn.kind === 'launchRefused') return adviseOnRefusedLaunch(failures, turn);
   const areChecksFailing = failures.some((failure) => doChecksKeepFailing(cluster, failure));
   if (turn.kind === 'replace' && areChecksFailing) return adviseOnChecks(failures, CHECKS_FAIL);
   return leaveToController(`${describeWait(cluster, failures, turn)}${replaces}`);
 }
 
-function describeWait({ now }: Cluster, failures: Failures, turn: Exclude<FailedHostTurn, { kind: 'nobody' }>): string {
+function describeWait({ now }: Cluster, failures: Failures, turn: AutomaticTurn): string {
   const instances = failures.length === 1 ? 'the instance' : 'the instances';
   switch (turn.kind) {
     case 'replace':
@@ -117,6 +122,16 @@ function describeWait({ now }: Cluster, failures: Failures, turn: Exclude<Failed
     case 'awaitsSuccessor':
       return `waits up to ${formatAge(turn.until - now)} for the new machine at ${turn.logicalId}, and then `;
   }
+}
+
+/** This advice has no command that stops the instances, because their new machines would be refused too. */
+function adviseOnRefusedLaunch(failures: Failures, { logicalId, cause }: RefusedLaunch): FindingStep {
+  const keeps = `The controller keeps ${nameMachines(failures)}, which EC2 may still recover`;
+  const refusal = `EC2 refuses the new machine at ${logicalId} (${addLaunchRemedy(cause)})`;
+  return askToRun(
+    'everswarm cluster reconcile',
+    (command) => `${keeps}, because ${refusal}. Once EC2 allows launches again, run ${command}.`,
+  );
 }
 
 /** `everswarm machine replace` needs a quorum unless there is only one manager. A stopped instance needs none. */

@@ -1,6 +1,7 @@
 /**
  * Decides whose turn it is among the managers on failed hosts while the quorum is lost. A terminated instance can't
- * recover, so the controller replaces one manager at a time, and only as many as the quorum needs.
+ * recover, so the controller replaces one manager at a time, only as many as the quorum needs, and none
+ * while new machines probably can't launch.
  */
 
 import type { Timestamp } from '../../base/time.ts';
@@ -8,6 +9,8 @@ import type { Cluster } from '../cluster.ts';
 import { slotOfLogicalId } from '../groups/groups.ts';
 import type { Manager } from '../groups/managers.ts';
 import { type Outage, outageChecksExpiry } from '../groups/only-manager.ts';
+import { isAccountLaunchError } from '../launches/launch-remedies.ts';
+import { judgeLaunchOutcome } from '../launches/launches.ts';
 import { LIMITS } from '../limits.ts';
 import { findAttachment } from '../state-volumes/attachment.ts';
 import { computeMajority } from '../swarm/swarm-view.ts';
@@ -22,7 +25,9 @@ export type FailedHostTurn =
   | { readonly kind: 'awaitsSuccessor'; readonly logicalId: string; readonly until: Timestamp }
   /** The other managers have not been asked yet, or enough of them are just starting to elect a leader. */
   | { readonly kind: 'awaitsOthers' }
-  /** No manager may be replaced, for example because a new machine doesn't come up in their zone. */
+  /** EC2 refuses the new machine of this manager for a reason that concerns the whole account. */
+  | { readonly kind: 'launchRefused'; readonly logicalId: string; readonly cause: string }
+  /** No manager may be replaced, for example because new machines don't come up in their zone, or in two zones. */
   | { readonly kind: 'nobody' };
 
 /** A manager that has no machine, or a new machine that doesn't answer yet. */
@@ -31,6 +36,10 @@ interface AbsentManager {
   readonly zone: string;
   /** True if the controller has terminated the previous machine last, because its host had failed. */
   readonly isBeingReplaced: boolean;
+  /** True if earlier launches have failed, and the outcome of the present launch is still open. */
+  readonly isRetrying: boolean;
+  /** Why the last launch has failed. `undefined` if it has not failed, or if EC2 gave no reason. */
+  readonly launchError: string | undefined;
   /** After this time, the controller no longer counts on the manager's new machine. */
   readonly expectedUntil: Timestamp;
 }
@@ -39,12 +48,17 @@ export function chooseFailedHostTurn(cluster: Cluster, failures: readonly Manage
   const others = cluster.allManagers.filter(({ logicalId }) => failures.every((one) => one.logicalId !== logicalId));
   const firstSeenAt = Math.min(...failures.map((failure) => failure.firstSeenAt));
   const absent = others.flatMap((manager) => judgeAbsence(cluster, manager, firstSeenAt) ?? []);
+  for (const { logicalId, launchError: cause } of absent) {
+    if (cause !== undefined && isAccountLaunchError(cause)) return { kind: 'launchRefused', logicalId, cause };
+  }
   const expected = absent.filter(({ expectedUntil }) => cluster.now < expectedUntil);
   const wait = findWaitForOthers(cluster, others, expected);
   if (wait !== undefined) return wait;
 
   // A zone that gives one manager no new machine would probably give none to the next, which EC2 may still recover.
   const failingZones = new Set(absent.filter((one) => !expected.includes(one)).map(({ zone }) => zone));
+  // Two such zones suggest a cause that the third zone has too.
+  if (failingZones.size >= 2) return { kind: 'nobody' };
   const candidates = failures.filter(
     (failure) => canBeReplaced(cluster, failure) && !failingZones.has(failure.machine.instance.zone),
   );
@@ -89,19 +103,44 @@ function judgeAbsence(cluster: Cluster, manager: Manager, firstSeenAt: Timestamp
   if (zone === undefined || isPresent) return undefined;
 
   const checks = findRepairChecks(cluster);
-  if (checks?.logicalId === logicalId && checks.problem === undefined) {
-    // The termination follows its checks at once, unless EC2 has refused it for a while.
-    const { endedAt = 0 } = cluster.instancesById.get(checks.instanceId) ?? {};
-    const since = Math.min(Math.max(checks.at, endedAt), outageChecksExpiry(checks));
-    return { logicalId, zone, isBeingReplaced: true, expectedUntil: since + LIMITS.managerSuccessor };
-  }
+  const isBeingReplaced = checks?.logicalId === logicalId && checks.problem === undefined;
+  const firstWaitEnds = isBeingReplaced
+    ? computeReplacementDeadline(cluster, checks)
+    : computeReturnDeadline(cluster, logicalId, firstSeenAt);
+  const { launchError, retriedAt } = judgeLastLaunch(cluster, logicalId);
+  // The record of a retry doesn't say why the previous launch has failed, so the retry's own outcome is awaited.
+  const retryEnds = retriedAt === undefined ? 0 : retriedAt + LIMITS.boot;
+  const expectedUntil = Math.max(firstWaitEnds, retryEnds);
+  return { logicalId, zone, isBeingReplaced, isRetrying: cluster.now < retryEnds, launchError, expectedUntil };
+}
+
+/** Until when the controller waits for the successor of a manager that it has terminated itself. */
+function computeReplacementDeadline({ instancesById }: Cluster, checks: Outage): Timestamp {
+  // The termination follows its checks at once, unless EC2 has refused it for a while.
+  const { endedAt = 0 } = instancesById.get(checks.instanceId) ?? {};
+  return Math.min(Math.max(checks.at, endedAt), outageChecksExpiry(checks)) + LIMITS.managerSuccessor;
+}
+
+/** Until when the controller waits for the new machine of a manager that was lost in another way. */
+function computeReturnDeadline(cluster: Cluster, logicalId: string, firstSeenAt: Timestamp): Timestamp {
+  const launch = cluster.records.launches.get(slotOfLogicalId(logicalId));
+  if (launch !== undefined && launch.confirmedAt === undefined && launch.failures > 0) return 0;
   const ends = cluster.instances.flatMap((one) => (one.logicalId === logicalId ? (one.endedAt ?? []) : []));
   const lostAt = ends.length === 0 ? firstSeenAt : Math.max(...ends);
-  const haveLaunchesFailed = launch !== undefined && launch.confirmedAt === undefined && launch.failures > 0;
   // The wait has an upper limit, because a manager whose machines keep ending would otherwise delay the others forever.
-  const limit = firstSeenAt + LIMITS.hostRecovery;
-  const expectedUntil = haveLaunchesFailed ? 0 : Math.min(lostAt, limit) + LIMITS.managerSuccessor;
-  return { logicalId, zone, isBeingReplaced: false, expectedUntil };
+  return Math.min(lostAt, firstSeenAt + LIMITS.hostRecovery) + LIMITS.managerSuccessor;
+}
+
+/** Says why a manager's last launch has failed, or since when a launch is under way that follows failed launches. */
+function judgeLastLaunch(
+  cluster: Cluster,
+  logicalId: string,
+): { launchError?: string | undefined; retriedAt?: Timestamp } {
+  const outcome = judgeLaunchOutcome(cluster, slotOfLogicalId(logicalId));
+  if (outcome.kind === 'never' || outcome.record.confirmedAt !== undefined) return {};
+  const { lastError, failures, intendedAt } = outcome.record;
+  if (outcome.kind === 'settled' && outcome.alive === 0) return { launchError: lastError };
+  return failures > 0 ? { retriedAt: intendedAt } : {};
 }
 
 function answers(cluster: Cluster, { machine }: Manager): boolean {
@@ -119,7 +158,7 @@ function findWaitForOthers(
   const areEnough =
     starting.length + leaderless.length + expected.length >= computeMajority(cluster.allManagers.length);
 
-  const successor = expected.find(({ isBeingReplaced }) => isBeingReplaced || areEnough);
+  const successor = expected.find(({ isBeingReplaced, isRetrying }) => isBeingReplaced || isRetrying || areEnough);
   if (successor !== undefined) {
     return { kind: 'awaitsSuccessor', logicalId: successor.logicalId, until: successor.expectedUntil };
   }

@@ -36,6 +36,12 @@ export function doesLaunchNeedPerson(cause: string | undefined): cause is string
   return cause !== undefined && findManualRemedy(parseLaunchErrorCode(cause)) !== undefined;
 }
 
+/** True if a launch error concerns the whole account, so that a launch in another zone would meet the error too. */
+export function isAccountLaunchError(cause: string): boolean {
+  const code = parseLaunchErrorCode(cause);
+  return code === 'PendingVerification' || (code !== 'Unsupported' && doesLaunchNeedPerson(cause));
+}
+
 /** True if a launch error ends by itself and the launch has cost nothing. `cause` begins with EC2's error code. */
 export function isTransientLaunchError(cause: string | undefined): boolean {
   const code = parseLaunchErrorCode(cause ?? '');

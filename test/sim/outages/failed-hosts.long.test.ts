@@ -12,7 +12,7 @@ import { specOf } from '../spec.ts';
 import { finish } from '../stories/volumes.ts';
 import { VolumeCommands } from '../volumes/commands.ts';
 import { createWorld, type World } from '../world.ts';
-import { startManagers } from './failed-hosts.ts';
+import { refuseRealLaunches, startManagers } from './failed-hosts.ts';
 import { declareType } from './people.ts';
 
 const REASSURES = /You need not do anything/;
@@ -152,6 +152,22 @@ describe('without a quorum, managers whose hosts have failed', () => {
     assert.match(status, new RegExp(`keeps the machine, because .* --instance-ids ${at('10.42.0.11').id}\``));
     assert.doesNotMatch(status, REASSURES);
   });
+
+  for (const [code, terminations] of [
+    ['PendingVerification', 1],
+    ['InsufficientInstanceCapacity', 2],
+  ] as const) {
+    it(`stay after ${terminations} of 3 if all launches fail with ${code}, until a launch succeeds`, async () => {
+      const { managers, answers, ended, failHosts, pass, read, expectWhole } = await startManagers(3);
+      answers.set('RunInstances', refuseRealLaunches(code));
+      failHosts(...managers);
+      await pass(35);
+      assert.equal(ended.length, terminations);
+      assert.match(await read('status'), /The controller keeps the machine/);
+      answers.clear();
+      await expectWhole(15);
+    });
+  }
 
   it('go on with the next manager if only one snapshot is refused', async () => {
     const { at, answers, ended, failHosts, expectQuorum } = await startManagers(3);

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { startManagers } from './failed-hosts.ts';
+import { MINUTE } from '../../../lib/base/time.ts';
+import { awsError } from '../aws-error.ts';
+import { refuseRealLaunches, startManagers } from './failed-hosts.ts';
 
 describe('managers whose hosts have failed', () => {
   it('are replaced one at a time without a person, even if all three have failed', async () => {
@@ -33,5 +35,25 @@ describe('managers whose hosts have failed', () => {
     assert.match(await read('status'), /waits up to .* for the new machine at 10.42.0.10/);
     await expectQuorum(4);
     assert.deepEqual(ended, [first, second]);
+  });
+
+  it('stay for EC2 to recover them once a quota has refused the first successor', async () => {
+    const { world, managers, answers, ended, pass, read, expectQuorum, listRequestsToStop } = await startManagers(3);
+    answers.set('RunInstances', refuseRealLaunches('VcpuLimitExceeded'));
+    for (const { id } of managers.slice(0, 2)) void world.region.ec2.failHost(id, 25 * MINUTE);
+    await pass(22);
+    assert.match(await read('status'), /keeps the machine, which EC2 may still recover.*raise the vCPU quota/);
+    await expectQuorum(8);
+    assert.deepEqual(ended, managers.slice(0, 1));
+    assert.deepEqual(listRequestsToStop(), []);
+  });
+
+  it('are replaced although the dry run reports a quota that the termination frees', async () => {
+    const { world, managers, answers, ended, failHosts, expectQuorum } = await startManagers(3);
+    const isFull = () => world.truth.live().length >= 3;
+    answers.set('RunInstances', (send) => (isFull() ? Promise.reject(awsError('VcpuLimitExceeded', 400)) : send()));
+    failHosts(...managers.slice(0, 2));
+    await expectQuorum(12);
+    assert.deepEqual(ended, managers.slice(0, 1));
   });
 });

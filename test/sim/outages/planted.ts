@@ -1,9 +1,11 @@
 import type { PlanInput } from '../../../lib/cluster/input.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
+import { awsError } from '../aws-error.ts';
 import { withGroup } from '../changes.ts';
 import type { Overrides } from '../overrides.ts';
 import { changedInput, changedPlan, type PlantedBug } from '../planted/planted-bug.ts';
-import { run, runScenario } from '../planted/scenario.ts';
+import { run, runScenario, type Scenario } from '../planted/scenario.ts';
+import { specOf } from '../spec.ts';
 import { MINUTE, scenarioOf } from '../stories/story.ts';
 import type { World } from '../world.ts';
 import { AFTER_SILENCE, BY_ORDER, bothFail, IN_WINDOW, noWayBack } from './stories.ts';
@@ -34,7 +36,30 @@ async function loseHost(world: World): Promise<void> {
   await run(world, 10 * MINUTE);
 }
 
-/** Bugs in the replacement of the only manager. */
+/** The hosts of all three managers fail, and from then on a quota refuses each real launch. */
+const loseHostsWithoutQuota: Scenario = (seed, overrides) => {
+  let isRefusing = false;
+  const carry: Overrides['carry'] = (real) => (service, name, input, command) => {
+    const isRefused = isRefusing && name === 'RunInstances' && Reflect.get(input, 'DryRun') !== true;
+    return isRefused ? Promise.reject(awsError('VcpuLimitExceeded', 400)) : real(service, name, input, command);
+  };
+  const story = async (world: World) => {
+    isRefusing = true;
+    await loseHost(world);
+    await run(world, 25 * MINUTE);
+  };
+  return runScenario(seed, { ...overrides, carry }, story, specOf(3, 0));
+};
+
+/** Hides from the planner why launches have failed, as if each zone had a fault of its own. */
+const forgetsLaunchErrors = changedInput((input) => {
+  const launches = [...input.records.launches].map(
+    ([slot, launch]) => [slot, { ...launch, lastError: undefined }] as const,
+  );
+  return { ...input, records: { ...input.records, launches: new Map(launches) } };
+});
+
+/** Bugs in the replacement of managers for which no quorum vouches. */
 export const outageBugs: readonly PlantedBug[] = [
   {
     name: 'outage-without-consent',
@@ -70,6 +95,13 @@ export const outageBugs: readonly PlantedBug[] = [
       const instanceIds = [...records.suspicions.keys()];
       return { ...plan, actions: [{ kind: 'terminate', instanceIds, reason: '' }] };
     }),
+  },
+  {
+    name: 'failed-hosts-despite-quota',
+    breaks: "the controller ends a second manager on a failed host, although a quota refuses the first one's successor",
+    caughtBy: ['successor-can-launch'],
+    scenario: loseHostsWithoutQuota,
+    plant: forgetsLaunchErrors,
   },
   {
     name: 'way-back-unchecked',

@@ -27,20 +27,28 @@ export const DRY_RUN_LAUNCH = { kind: 'launch', generation: 0, replay: false, fa
 const QUOTAS = ['VcpuLimitExceeded', 'InstanceLimitExceeded'];
 
 /**
- * Asks EC2 with a dry run whether it would accept a launch, because a policy of the organisation may forbid all
- * launches, an AMI or an instance type.
- * @returns EC2's refusal, if there is one
+ * Asks EC2 with a dry run whether a machine's successor can launch once the machine is terminated. A policy of the
+ * organisation may forbid all launches, an AMI or an instance type.
+ * @param freedType the instance type of the machine that is terminated first
+ * @returns EC2's refusal, if the real launch would meet that refusal too
  * @throws if EC2 can't answer now
  */
-export async function findLaunchRefusal(ec2: EC2Client, request: LaunchRequest): Promise<Error | undefined> {
+export async function findSuccessorRefusal(
+  ec2: EC2Client,
+  request: LaunchRequest,
+  freedType: string | undefined,
+): Promise<Error | undefined> {
   try {
     await ec2.send(new RunInstancesCommand({ ...toRunInstancesInput(request), DryRun: true }));
     return undefined;
   } catch (error) {
     if (!isAwsError(error) || isUnavailable(error)) throw error;
-    // A busy network interface is no refusal, because the machine that will be replaced still has it.
-    const isAllowed = errorCode(error) === 'DryRunOperation' || isBusyResource(error);
-    return isAllowed ? undefined : error;
+    // A busy network interface is no refusal, because the machine that will be replaced still has it. Capacity changes
+    // by the minute, and the real launch also tries the group's fallback types.
+    if (errorCode(error) === 'DryRunOperation' || isBusyResource(error) || isCapacity(error)) return undefined;
+    // Terminating the present machine frees its share of the quota, which is enough for a machine of the same type.
+    const isQuotaFreed = QUOTAS.includes(errorCode(error)) && request.instanceType === freedType;
+    return isQuotaFreed ? undefined : error;
   }
 }
 
@@ -56,11 +64,8 @@ export async function trySuccessor(
   const request = buildSuccessorRequest(cluster, instance);
   if (request === undefined) return { kind: 'allowed' };
   try {
-    const refusal = await findLaunchRefusal(ec2, request);
-    if (refusal === undefined || isCapacity(refusal)) return { kind: 'allowed' };
-    // Terminating the present machine frees its share of the quota, which is enough for a machine of the same type.
-    if (QUOTAS.includes(errorCode(refusal)) && request.instanceType === instance.instanceType)
-      return { kind: 'allowed' };
+    const refusal = await findSuccessorRefusal(ec2, request, instance.instanceType);
+    if (refusal === undefined) return { kind: 'allowed' };
     // A refused launch makes the controller replace a withdrawn AMI, unless the group never refreshes its AMI.
     const refreshes = cluster.groups.some(
       (group) => group.name === instance.group && imageExpiry(cluster, group) !== undefined,

@@ -13,7 +13,7 @@ import type { ActionOf } from '../../plan/action.ts';
 import { type ActionOutcome, failed, succeededOutcome } from '../../plan/action-outcome.ts';
 import type { ActContext } from '../context.ts';
 import { withConfiguration } from '../earlier-configuration.ts';
-import { DRY_RUN_LAUNCH, findLaunchRefusal } from '../machines/dry-run.ts';
+import { DRY_RUN_LAUNCH, findSuccessorRefusal } from '../machines/dry-run.ts';
 import { buildLaunchRequest, LaunchRequestError } from '../machines/launch-request.ts';
 
 type Preparation = ActionOf<'prepareOutage'>;
@@ -64,7 +64,7 @@ async function findLaunchProblem(
   const [[image], offered] = await Promise.all([describeAmis([imageId], ec2), readOfferings(ec2, [instanceType])]);
   if (image?.state !== 'available') return `image ${imageId} is ${image?.state ?? 'gone'}`;
   if (!offered.has(`${instanceType} ${zone}`)) return `${instanceType} is not available in ${zone}`;
-  const refusal = await findLaunchRefusal(ec2, request);
+  const refusal = await findSuccessorRefusal(ec2, request, action.place.freedType);
   return refusal && `${errorCode(refusal)}: ${errorMessage(refusal)}`;
 }
 

@@ -85,6 +85,8 @@ function explainWait(turn: FailedHostTurn): string {
       return `the controller first waits for the new machine at ${turn.logicalId}`;
     case 'awaitsOthers':
       return 'the controller first waits for the other managers, which may elect a leader without this one';
+    case 'launchRefused':
+      return `the controller keeps the machine, because EC2 refuses the new machine at ${turn.logicalId}`;
     case 'awaitsEc2':
     case 'nobody':
       return 'the controller keeps the machine, because a new machine would probably not start in its place';

@@ -14,7 +14,13 @@ export interface PrepareOutage {
    * back. @default no version has worked yet, or it has the same configuration as `version`
    */
   readonly goodVersion?: number;
-  readonly place: { readonly zone: string; readonly interfaceId: string; readonly volumeId: string };
+  readonly place: {
+    readonly zone: string;
+    readonly interfaceId: string;
+    readonly volumeId: string;
+    /** The present machine's instance type, whose share of the quota its termination frees. @default unknown */
+    readonly freedType?: string;
+  };
 }
 
 /**

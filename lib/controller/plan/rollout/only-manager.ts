@@ -86,13 +86,14 @@ function planOutageChecks(cluster: Cluster, draft: Draft, machine: Machine, cons
   });
 }
 
-/** Finds the network interface and the EBS volume that the machine's successor gets. */
-export function findSuccessorPlace(cluster: Cluster, { logicalId }: Machine) {
+/** Finds the network interface, the EBS volume and the share of the quota that the machine's successor gets. */
+export function findSuccessorPlace(cluster: Cluster, { logicalId, instance, group }: Machine) {
   if (logicalId === undefined) return undefined;
   const attachment = findAttachment(cluster, logicalId);
   if (typeof attachment === 'string' || attachment.volume === undefined) return undefined;
   const { networkInterface, volume } = attachment;
-  return { zone: networkInterface.zone, interfaceId: networkInterface.id, volumeId: volume.id };
+  const { zone, id: interfaceId } = networkInterface;
+  return { zone, interfaceId, volumeId: volume.id, freedType: instance.instanceType ?? group.spec.instanceType };
 }
 
 /**
