@@ -113,6 +113,8 @@ export class AwsLayer {
     if (dice.chance(weather.failed)) {
       return service === 'ec2' ? awsError('InternalError', 500) : awsError('InternalServerError', 500);
     }
+    const isLaunch = name === 'RunInstances' && Reflect.get(input, 'DryRun') !== true;
+    if (isLaunch && weather.launchRefusal !== undefined) return awsError(weather.launchRefusal, 400);
     if (name !== 'RunInstances' || weather.full.size === 0) return undefined;
     const zone = this.#parts.zoneOf(input);
     if (zone === undefined || !weather.full.has(zone)) return undefined;

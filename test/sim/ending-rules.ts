@@ -119,6 +119,9 @@ export class EndingRules {
       report('looked-at-twice', `the controller ends ${instance.id}, which worked ${now() - since} ms ago`);
     }
     const own = instance.tags.get(TAG.logicalId);
+    const isWithoutQuorum = instance.hostFailedAt !== undefined && own !== undefined && now() - this.#ledAt >= MAX_DATA_AGE;
+    const refusal = isWithoutQuorum && !decidedBefore ? this.refusedLaunches.describeWidespreadRefusal() : undefined;
+    if (refusal !== undefined) report('successor-can-launch', `the controller ends ${instance.id} although ${refusal}`);
     // A machine that was rebooted a moment ago had no state while its boot failed.
     if (own === undefined || life?.stateSince === undefined || now() - life.stateSince < MAX_ANSWER_AGE) return;
     const hasLostHost = instance.hostFailedAt !== undefined;
@@ -146,10 +149,7 @@ export class EndingRules {
     }
   }
 
-  /**
-   * Without a quorum, a manager on a failed host ends only after EC2's time and a snapshot, one at a time,
-   * and only if a new machine may launch.
-   */
+  /** Without a quorum, a manager on a failed host ends only after EC2's time and a snapshot, and one at a time. */
   #endsWithoutQuorum(instance: Instance, heldBack: number): void {
     const { inside, now, report } = this.#parts;
     const { id, hostFailedAt = now() } = instance;
@@ -158,8 +158,6 @@ export class EndingRules {
     }
     if (heldBack > 0) return;
     if (lacksSnapshot(inside, id)) report('outage-has-a-snapshot', `the controller ends ${id} without one`);
-    const refusal = this.refusedLaunches.describeWidespreadRefusal();
-    if (refusal !== undefined) report('successor-can-launch', `the controller ends ${id} although ${refusal}`);
     const previous = this.#replaced;
     if (previous !== undefined && previous.instance.id !== id && now() - previous.at < SUCCESSOR_AWAITED_FOR) {
       report('others-work-first', `the controller ends ${id} before ${previous.instance.id} has a successor`);

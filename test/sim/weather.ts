@@ -36,6 +36,8 @@ export interface Weather {
   bootFails: number;
   /** Zones without capacity. */
   readonly full: Set<string>;
+  /** The error with which EC2 refuses each real launch in all zones. @default none */
+  launchRefusal?: string;
 }
 
 export function calmWeather(): Weather {

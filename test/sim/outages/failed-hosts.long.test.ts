@@ -12,7 +12,7 @@ import { specOf } from '../spec.ts';
 import { finish } from '../stories/volumes.ts';
 import { VolumeCommands } from '../volumes/commands.ts';
 import { createWorld, type World } from '../world.ts';
-import { refuseRealLaunches, startManagers } from './failed-hosts.ts';
+import { startManagers } from './failed-hosts.ts';
 import { declareType } from './people.ts';
 
 const REASSURES = /You need not do anything/;
@@ -158,14 +158,15 @@ describe('without a quorum, managers whose hosts have failed', () => {
     ['InsufficientInstanceCapacity', 2],
   ] as const) {
     it(`stay after ${terminations} of 3 if all launches fail with ${code}, until a launch succeeds`, async () => {
-      const { managers, answers, ended, failHosts, pass, read, expectWhole } = await startManagers(3);
-      answers.set('RunInstances', refuseRealLaunches(code));
+      const { world, managers, ended, failHosts, pass, read, expectWhole } = await startManagers(3);
+      world.weather.launchRefusal = code;
       failHosts(...managers);
       await pass(35);
       assert.equal(ended.length, terminations);
       assert.match(await read('status'), /The controller keeps the machine/);
-      answers.clear();
+      delete world.weather.launchRefusal;
       await expectWhole(15);
+      assert.deepEqual(world.violations, []);
     });
   }
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MINUTE } from '../../../lib/base/time.ts';
 import { awsError } from '../aws-error.ts';
-import { refuseRealLaunches, startManagers } from './failed-hosts.ts';
+import { startManagers } from './failed-hosts.ts';
 
 describe('managers whose hosts have failed', () => {
   it('are replaced one at a time without a person, even if all three have failed', async () => {
@@ -38,8 +38,8 @@ describe('managers whose hosts have failed', () => {
   });
 
   it('stay for EC2 to recover them once a quota has refused the first successor', async () => {
-    const { world, managers, answers, ended, pass, read, expectQuorum, listRequestsToStop } = await startManagers(3);
-    answers.set('RunInstances', refuseRealLaunches('VcpuLimitExceeded'));
+    const { world, managers, ended, pass, read, expectQuorum, listRequestsToStop } = await startManagers(3);
+    world.weather.launchRefusal = 'VcpuLimitExceeded';
     for (const { id } of managers.slice(0, 2)) void world.region.ec2.failHost(id, 25 * MINUTE);
     await pass(22);
     assert.match(await read('status'), /keeps the machine, which EC2 may still recover.*raise the vCPU quota/);

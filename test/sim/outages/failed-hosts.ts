@@ -3,7 +3,6 @@ import type { Instance } from '../../../lab/region/ec2/model.ts';
 import { TAG } from '../../../lib/base/names.ts';
 import { MINUTE } from '../../../lib/base/time.ts';
 import { WINDOW_OPENS } from '../amis/new-amis.ts';
-import { awsError } from '../aws-error.ts';
 import type { Overrides } from '../overrides.ts';
 import { OrdinaryCluster } from '../refresh/ordinary-cluster.ts';
 import { isManager } from '../victims.ts';
@@ -11,11 +10,6 @@ import { isManager } from '../victims.ts';
 type Answer = (send: () => Promise<object>, input: object) => Promise<object>;
 
 const addressOf = ({ tags }: Instance) => tags.get(TAG.logicalId) ?? '';
-
-/** Answers each launch with this error, and lets each dry run pass, as if it checked neither quotas nor capacity. */
-export function refuseRealLaunches(code: string): Answer {
-  return (send, input) => (Reflect.get(input, 'DryRun') === true ? send() : Promise.reject(awsError(code, 400)));
-}
 
 /** Starts three or five managers at EC2's pace. The database is on the first of `managers`. */
 export async function startManagers(count: 3 | 5) {

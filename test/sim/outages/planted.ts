@@ -1,10 +1,9 @@
 import type { PlanInput } from '../../../lib/cluster/input.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
-import { awsError } from '../aws-error.ts';
 import { withGroup } from '../changes.ts';
 import type { Overrides } from '../overrides.ts';
 import { changedInput, changedPlan, type PlantedBug } from '../planted/planted-bug.ts';
-import { run, runScenario, type Scenario } from '../planted/scenario.ts';
+import { run, runScenario } from '../planted/scenario.ts';
 import { specOf } from '../spec.ts';
 import { MINUTE, scenarioOf } from '../stories/story.ts';
 import type { World } from '../world.ts';
@@ -37,19 +36,11 @@ async function loseHost(world: World): Promise<void> {
 }
 
 /** The hosts of all three managers fail, and from then on a quota refuses each real launch. */
-const loseHostsWithoutQuota: Scenario = (seed, overrides) => {
-  let isRefusing = false;
-  const carry: Overrides['carry'] = (real) => (service, name, input, command) => {
-    const isRefused = isRefusing && name === 'RunInstances' && Reflect.get(input, 'DryRun') !== true;
-    return isRefused ? Promise.reject(awsError('VcpuLimitExceeded', 400)) : real(service, name, input, command);
-  };
-  const story = async (world: World) => {
-    isRefusing = true;
-    await loseHost(world);
-    await run(world, 25 * MINUTE);
-  };
-  return runScenario(seed, { ...overrides, carry }, story, specOf(3, 0));
-};
+async function loseHostsWithoutQuota(world: World): Promise<void> {
+  world.weather.launchRefusal = 'VcpuLimitExceeded';
+  await loseHost(world);
+  await run(world, 25 * MINUTE);
+}
 
 /** Hides from the planner why launches have failed, as if each zone had a fault of its own. */
 const forgetsLaunchErrors = changedInput((input) => {
@@ -100,7 +91,7 @@ export const outageBugs: readonly PlantedBug[] = [
     name: 'failed-hosts-despite-quota',
     breaks: "the controller ends a second manager on a failed host, although a quota refuses the first one's successor",
     caughtBy: ['successor-can-launch'],
-    scenario: loseHostsWithoutQuota,
+    scenario: (seed, overrides) => runScenario(seed, overrides, loseHostsWithoutQuota, specOf(3, 0)),
     plant: forgetsLaunchErrors,
   },
   {
