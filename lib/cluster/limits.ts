@@ -68,6 +68,8 @@ export const LIMITS = {
    * older than this no longer justifies a repair of the machine.
    */
   oldTrial: 100 * SECOND,
+  /** While a service's URL is dead, the machines that run the service start a test container this often. */
+  deadSiteTrial: 3 * MINUTE,
   /** How long a reboot may take. EC2 resets a machine that has not obeyed a reboot after some minutes. */
   reboot: 4 * MINUTE,
   /** If tasks fail to start again within this time after a repair, that repair counts as not having helped. */

@@ -119,7 +119,8 @@ export class EndingRules {
       report('looked-at-twice', `the controller ends ${instance.id}, which worked ${now() - since} ms ago`);
     }
     const own = instance.tags.get(TAG.logicalId);
-    const isWithoutQuorum = instance.hostFailedAt !== undefined && own !== undefined && now() - this.#ledAt >= MAX_DATA_AGE;
+    const isWithoutQuorum =
+      instance.hostFailedAt !== undefined && own !== undefined && now() - this.#ledAt >= MAX_DATA_AGE;
     const refusal = isWithoutQuorum && !decidedBefore ? this.refusedLaunches.describeWidespreadRefusal() : undefined;
     if (refusal !== undefined) report('successor-can-launch', `the controller ends ${instance.id} although ${refusal}`);
     // A machine that was rebooted a moment ago had no state while its boot failed.

@@ -18,6 +18,8 @@ export interface MachinePaths {
   readonly sysctls: string;
   /** The folder through which the running kernel's settings are changed. */
   readonly kernel: string;
+  /** The folder in which the kernel describes each process. */
+  readonly processes: string;
   /** A copy of the boot script for the next boot. */
   readonly program: string;
   readonly units: string;
@@ -37,6 +39,7 @@ export const MACHINE_PATHS: MachinePaths = {
   hostname: '/etc/hostname',
   sysctls: '/etc/sysctl.d/99-everswarm.conf',
   kernel: '/proc/sys',
+  processes: '/proc',
   program: '/usr/local/lib/everswarm/boot',
   units: '/etc/systemd/system',
   devices: '/dev/disk/by-id',

@@ -224,6 +224,7 @@ export const findFullManagerDisks: FindingSource = (facts) =>
 export const findStartFaults: FindingSource = (facts) =>
   listStartFaults(facts.cluster).map((fault) => {
     const { name, services } = fault;
+    const affected = services.length === 0 ? 'The services on that machine' : counted(services.length, 'service');
     const { reason } = facts.held.find(({ rule, subject }) => rule === TASKS_FAIL && subject === name) ?? fault;
     return {
       kind: 'tasks-fail',
@@ -231,7 +232,7 @@ export const findStartFaults: FindingSource = (facts) =>
       subject: name,
       severity: isStartFaultProven(fault) ? 'error' : 'warning',
       cause: toSentence(reason),
-      effect: `${counted(services.length, 'service')} may run with fewer tasks than you declared.`,
+      effect: `${affected} may run with fewer tasks than you declared.`,
       nextStep: askToRun('everswarm docs held-tasks-fail', (command) => `If this lasts, follow ${command}.`),
       symptoms: isStartFaultProven(fault)
         ? listServiceSymptoms(facts, (service) => services.includes(service.name))

@@ -12,7 +12,7 @@ import { isBeingRemoved } from '../groups/in-service.ts';
 import { LIMITS } from '../limits.ts';
 import type { NodeRoomSeen, WorkloadSeen, WorkloadsSeen } from '../seen/impact-seen.ts';
 import type { InstanceSeen } from '../seen/observation.ts';
-import { hasProvenFault } from '../starts/faults.ts';
+import { hasHangingEngine, hasProvenFault } from '../starts/faults.ts';
 import { isUnknownToLeader, takesTasks } from '../swarm/swarm-view.ts';
 import { isDonor } from '../trials/trial.ts';
 import { findRivalForRoom, findUnplaceable, meetsConstraints } from './places.ts';
@@ -249,10 +249,12 @@ function listAlternativeNodes(context: DisruptionContext, workloads: WorkloadsSe
 
 /**
  * True if the machine or its replacement will run the service again. That isn't assumed for a machine that can't start
- * tasks, because a repair may not help, and the cause may be on the disk that its replacement gets.
+ * tasks, because a repair may not help, and the cause may be on the disk that its replacement gets. A restart does
+ * end a hang, and the services that must stay on such a machine have no other cure.
  */
 function returnsToSameMachine(context: DisruptionContext, service: WorkloadSeen): boolean {
   const { cluster, instance, kind, ownNodes } = context;
+  if (kind === 'restart' && hasHangingEngine(cluster, instance.id)) return true;
   if (kind === 'drain' || kind === 'remove' || hasProvenFault(cluster, instance.id)) return false;
   const node = cluster.observation.impact?.workloads?.nodes?.find(({ id }) => ownNodes.has(id));
   if (kind === 'restart' || node === undefined) return true;

@@ -102,4 +102,6 @@ export const MACHINE_FINDING = z.discriminatedUnion('kind', [
   MEMORY_KILLS.extend({ kind: z.literal('kills') }),
   DISK_USE.extend({ kind: z.literal('disk') }),
   LOG_VOLUME.extend({ kind: z.literal('logs') }),
+  /** Docker has not answered a simple request in time. The machine may hang, or only be busy. */
+  z.object({ kind: z.literal('silent-engine') }),
 ]);

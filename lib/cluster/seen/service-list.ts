@@ -79,6 +79,8 @@ export interface ListedService {
   readonly unregistered?: readonly UnregisteredTask[] | undefined;
   /** The results of HTTP requests to the service's hosts. @default none */
   readonly visits?: readonly SiteVisit[];
+  /** The IDs of some nodes that run the service. A manager lists them only if a visit has got no good answer. */
+  readonly servingNodes?: readonly string[];
 }
 
 /**
@@ -136,10 +138,11 @@ export interface FailedStart {
 export interface StartTrial {
   /**
    * Whether the machine could start a test container. That container needs no registry, volume, port, network or log
-   * server, so a failure points to the machine itself.
+   * server, so a failure points to the machine itself. With `hangs`, Docker gave no answer although it was idle.
    */
-  readonly container: 'started' | 'failed' | 'unknown';
+  readonly container: 'started' | 'failed' | 'hangs' | 'unknown';
   /** The ids of VXLAN interfaces that are outside of Docker's networks. */
   readonly leftovers: readonly number[];
-  readonly runningTasks: number;
+  /** How many tasks run on the machine, or `undefined` if Docker hangs and doesn't list them. */
+  readonly runningTasks: number | undefined;
 }

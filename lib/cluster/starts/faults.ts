@@ -25,7 +25,7 @@ export interface StartFault extends WatchedMachine {
  * True if the last test on this machine, with a container and the networks, has proved that tasks can't start there.
  */
 export function isStartFaultProven(machine: WatchedMachine | undefined): boolean {
-  return machine?.finding === 'container' || machine?.finding === 'vxlan';
+  return machine?.finding === 'container' || machine?.finding === 'vxlan' || machine?.finding === 'hang';
 }
 
 const FINDINGS = {
@@ -35,14 +35,27 @@ const FINDINGS = {
   unknown: 'a test container there gave no result',
 } as const;
 
+function describeProblem(
+  instanceId: string,
+  services: readonly string[],
+  finding: Exclude<WatchedMachine['finding'], 'none'>,
+): string {
+  const tasks = services.length === 0 ? 'tasks' : `tasks of ${shortList(services)}`;
+  if (finding === 'hang') return `Docker hangs on ${instanceId}, so Swarm can't start, stop or replace ${tasks} there`;
+  if (finding === 'slow') return `Docker does not answer in time on ${instanceId}, which may only be overloaded`;
+  return `${tasks} can't start on ${instanceId}: ${FINDINGS[finding]}`;
+}
+
 /** Lists the machines on which tasks surely or possibly can't start, the oldest fault first. */
 export function listStartFaults({ records, instancesById }: Cluster): readonly StartFault[] {
   const faults = (records.watch?.machines ?? []).flatMap((watched) => {
     const { instanceId, services, finding } = watched;
     const instance = instancesById.get(instanceId);
     if (finding === 'none' || instance === undefined || !isLive(instance)) return [];
-    const problem = `tasks of ${shortList(services)} can't start on ${instanceId}: ${FINDINGS[finding]}`;
-    const advice = `the controller changes nothing; run "everswarm ps ${services[0]}" for Docker's error`;
+    const problem = describeProblem(instanceId, services, finding);
+    const look =
+      finding === 'slow' ? `"everswarm top" for its load` : `"everswarm ps ${services[0]}" for Docker's error`;
+    const advice = `the controller changes nothing; run ${look}`;
     const reason = isStartFaultProven(watched) ? problem : `${problem}; ${advice}`;
     return [{ ...watched, name: instance.logicalId ?? instanceId, reason }];
   });
@@ -51,6 +64,11 @@ export function listStartFaults({ records, instancesById }: Cluster): readonly S
 
 export function hasProvenFault({ records }: Cluster, instanceId: string | undefined): boolean {
   return isStartFaultProven(records.watch?.machines?.find((watched) => watched.instanceId === instanceId));
+}
+
+/** True if a test has proved that Docker or containerd hangs on the machine. */
+export function hasHangingEngine({ records }: Cluster, instanceId: string): boolean {
+  return records.watch?.machines?.find((watched) => watched.instanceId === instanceId)?.finding === 'hang';
 }
 
 /** True while the controller drains the machine in order to restart, reboot or replace it. */

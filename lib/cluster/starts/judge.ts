@@ -1,14 +1,16 @@
 /**
- * Decides whether a machine is to blame for tasks that don't start (Safety 39). A failed task proves nothing. It only
- * causes a trial, in which the machine starts a test container and checks the task's networks.
+ * Decides whether a machine is to blame for tasks that don't start (Safety 39). A failed task, a dead URL and a silent
+ * Docker prove nothing. They only cause a trial, in which the machine starts a test container and checks the networks.
  * Why: docs/decisions/0047-a-trial-proves-a-half-dead-machine.md
  */
 
 import { compareText } from '../../base/text/text-order.ts';
+import { hasVisitFailed } from '../addresses/site-verdict.ts';
 import type { ClusterWithQuorum } from '../cluster.ts';
 import { isLive } from '../groups/groups.ts';
 import { LIMITS } from '../limits.ts';
-import type { FailedStart, ServiceList, StartTrial } from '../seen/service-list.ts';
+import type { MachineFindings } from '../resources/warnings.ts';
+import type { FailedStart, ListedService, ServiceList, StartTrial } from '../seen/service-list.ts';
 import { isStartFaultProven } from './faults.ts';
 import type { WatchedMachine } from './records.ts';
 
@@ -22,29 +24,50 @@ export interface StartSuspect {
   readonly instanceId: string;
   readonly before: WatchedMachine | undefined;
   readonly failures: readonly (FailedStart & { readonly service: string; readonly at: number })[];
+  /** The services that have a running task on the machine, while their URL is dead. @default none */
+  readonly deadSites?: readonly string[];
 }
 
-/** Finds the machines with failed task starts, and those with a proven fault, to which Swarm may give no more tasks. */
+/**
+ * Finds the machines with failed task starts, a dead URL or a silent Docker. It adds those with a proven fault, to which
+ * Swarm may give no more tasks.
+ */
 export function findStartSuspects(cluster: ClusterWithQuorum, list: ServiceList, now: number): readonly StartSuspect[] {
   const recordedMachines = new Map(cluster.records.watch?.machines?.map((entry) => [entry.instanceId, entry]));
   const allFailures = list.services.flatMap(({ name: service, failedStarts = [] }) =>
     failedStarts.map((entry) => ({ ...entry, service, at: now - entry.age })),
   );
   const byMachine = Map.groupBy(allFailures, ({ nodeId }) => cluster.swarm.machines.get(nodeId));
-  const suspects = cluster.instances
-    .filter(isLive)
-    .map(({ id }) => ({ instanceId: id, before: recordedMachines.get(id), failures: byMachine.get(id) ?? [] }));
+  const deadSites = list.services.filter((service) => hasDeadUrl(cluster, service));
+  const runsOn = ({ servingNodes = [] }: ListedService, instanceId: string) =>
+    servingNodes.some((nodeId) => cluster.swarm.machines.get(nodeId) === instanceId);
+  const suspects = cluster.instances.filter(isLive).map(({ id }) => ({
+    instanceId: id,
+    before: recordedMachines.get(id),
+    failures: byMachine.get(id) ?? [],
+    deadSites: deadSites.filter((service) => runsOn(service, id)).map(({ name }) => name),
+  }));
   const proven = suspects.filter(({ before }) => isStartFaultProven(before));
-  const others = suspects.filter(({ before, failures }) => !isStartFaultProven(before) && failures.length > 0);
+  const others = suspects
+    .filter(({ before }) => !isStartFaultProven(before))
+    .filter(({ before, failures, deadSites }) => before?.isEngineSilent || failures.length + deadSites.length > 0);
   return [...proven, ...others].slice(0, LIMITS.command);
 }
 
+/** True if a manager's visit has just failed, or the last check has found no healthy target in the load balancer. */
+function hasDeadUrl({ records }: ClusterWithQuorum, { name, visits = [] }: ListedService): boolean {
+  const watched = records.watch?.services.find((service) => service.name === name);
+  return visits.some(hasVisitFailed) || watched?.kind === 'address';
+}
+
 /**
- * True if the machine should start a test container: it has a proven fault, or a task has failed to start there since
- * the last test.
+ * True if the machine should start a test container: it has a proven fault, its Docker is silent, a task has failed to
+ * start there since the last test, or a URL is dead and the last test is old.
  */
-export function needsStartTrial({ before, failures }: StartSuspect): boolean {
-  return isStartFaultProven(before) || failures.some(({ at }) => at >= (before?.triedAt ?? 0));
+export function needsStartTrial({ before, failures, deadSites = [] }: StartSuspect, now: number): boolean {
+  const { triedAt = 0, isEngineSilent = false } = before ?? {};
+  if (isStartFaultProven(before) || isEngineSilent) return true;
+  return failures.some(({ at }) => at >= triedAt) || (deadSites.length > 0 && now - triedAt >= LIMITS.deadSiteTrial);
 }
 
 /**
@@ -53,26 +76,53 @@ export function needsStartTrial({ before, failures }: StartSuspect): boolean {
  * neither begins nor ends a fault
  */
 export function judgeStartSuspect(suspect: StartSuspect, trial: StartTrial | undefined, now: number): WatchedMachine {
-  const { instanceId, before, failures } = suspect;
+  const { instanceId, before, failures, deadSites = [] } = suspect;
   const fault = isStartFaultProven(before) ? before : undefined;
   const names = new Set([...(fault?.services ?? []), ...failures.map(({ service }) => service)]);
-  const services = [...names].slice(0, MAX_STORED.services).sort(compareText);
   const needed = new Set([...(fault?.vxlans ?? []), ...failures.flatMap((failure) => failure.vxlans)]);
   const vxlans = [...needed].filter((id) => trial?.leftovers.includes(id)).slice(0, MAX_STORED.vxlans);
   const withFinding = (finding: WatchedMachine['finding']): WatchedMachine => {
     const since = before?.finding === finding ? before.since : now;
+    // A dead URL is blamed on the machine only if its Docker hangs, because the app is the usual cause.
+    const affected = finding === 'hang' ? names.union(new Set(deadSites)) : names;
+    const services = [...affected].slice(0, MAX_STORED.services).sort(compareText);
     return { ...before, instanceId, services, vxlans, finding, since };
   };
 
   const runsElsewhere = failures.some((failure) => failure.runsElsewhere && failure.at > (before?.curedAt ?? 0));
   const unproven = withFinding(runsElsewhere ? 'elsewhere' : 'none');
-  if (!needsStartTrial(suspect)) return unproven;
-  if (trial === undefined) return fault ?? withFinding('unknown');
+  if (!needsStartTrial(suspect, now)) return unproven;
+  const withoutResult = fault ?? withFinding(chooseFindingWithoutResult(suspect));
+  if (trial === undefined) return withoutResult;
 
   const tried = { triedAt: now, runningTasks: trial.runningTasks };
   if (vxlans.length > 0) return { ...withFinding('vxlan'), ...tried };
   if (trial.container === 'failed') return { ...withFinding('container'), ...tried };
-  if (trial.container === 'unknown') return fault ?? withFinding('unknown');
+  if (trial.container === 'hangs') return { ...withFinding('hang'), ...tried };
+  if (trial.container === 'unknown') return withoutResult;
   if (fault !== undefined) return { ...withFinding('none'), ...tried, curedAt: now };
   return { ...unproven, ...tried };
+}
+
+/** A dead URL alone says nothing about a machine whose test has no result. */
+function chooseFindingWithoutResult({ before, failures }: StartSuspect): WatchedMachine['finding'] {
+  if (failures.length > 0) return 'unknown';
+  return before?.isEngineSilent ? 'slow' : 'none';
+}
+
+/** Notes on which machines Docker has just not answered the monitor, so that the next check tests those machines. */
+export function withSilentEngines(
+  judged: readonly WatchedMachine[],
+  monitors: readonly MachineFindings[],
+  now: number,
+): readonly WatchedMachine[] {
+  const machines = new Map<string, WatchedMachine>(
+    judged.map(({ isEngineSilent: _outdated, ...machine }) => [machine.instanceId, machine]),
+  );
+  for (const { instanceId, findings } of monitors) {
+    if (!findings.some(({ kind }) => kind === 'silent-engine')) continue;
+    const machine = machines.get(instanceId) ?? { instanceId, services: [], vxlans: [], finding: 'none', since: now };
+    machines.set(instanceId, { ...machine, isEngineSilent: true });
+  }
+  return [...machines.values()].slice(0, LIMITS.command);
 }

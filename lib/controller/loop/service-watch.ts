@@ -20,7 +20,12 @@ import type { WatchedService, WatchRecord } from '../../cluster/services/records
 import { listScaledToZero, seemToShareStack } from '../../cluster/services/scaled-to-zero.ts';
 import { createDeadUrlCheck, withMachineNames } from '../../cluster/services/symptoms.ts';
 import { withUnregisteredTasks } from '../../cluster/services/unregistered.ts';
-import { findStartSuspects, judgeStartSuspect, needsStartTrial } from '../../cluster/starts/judge.ts';
+import {
+  findStartSuspects,
+  judgeStartSuspect,
+  needsStartTrial,
+  withSilentEngines,
+} from '../../cluster/starts/judge.ts';
 import type { WatchedMachine } from '../../cluster/starts/records.ts';
 import { canonicalJson } from '../../spec/canonical-json.ts';
 import { hasTasksToCheck, type RegistrationCheck } from '../registration/check.ts';
@@ -216,7 +221,7 @@ export class ServiceWatch {
       return { list: { ...listing.list, services }, now: clock.now() };
     });
     const containerStarts = listed.then(({ list }) => this.#judgeContainerStarts(cluster, list));
-    const [{ now }, list, machines, balancer, findings] = await Promise.all([
+    const [{ now }, list, tested, balancer, findings] = await Promise.all([
       listed,
       listed.then((listing) => this.#addUnregisteredTasks(cluster, listing.list)),
       containerStarts,
@@ -235,6 +240,7 @@ export class ServiceWatch {
     const previousWarnings = cluster.records.watch?.warnings ?? [];
     const services = new Map(list.services.map((service) => [service.name, service]));
     const { warnings, due } = judgeWarnings(previousWarnings, { machines: findings, services, now });
+    const machines = withSilentEngines(tested, findings, now);
     const checked = {
       revision: revision + 1,
       services: verdict.services,
@@ -315,7 +321,7 @@ export class ServiceWatch {
     const { clock, tryStarts } = this.#options;
     const now = clock.now();
     const suspects = findStartSuspects(cluster, list, now);
-    const ids = suspects.filter(needsStartTrial).map(({ instanceId }) => instanceId);
+    const ids = suspects.filter((suspect) => needsStartTrial(suspect, now)).map(({ instanceId }) => instanceId);
     const timeLeft = this.#startedAt + TEST_CONTAINERS_DEADLINE - clock.monotonic();
     const isDue = ids.length > 0 && timeLeft > 0;
     const trials = isDue ? await this.#readWithin(timeLeft, (signal) => tryStarts(ids, signal)) : undefined;

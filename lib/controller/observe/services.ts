@@ -81,7 +81,7 @@ function parseService(line: string, certified: SiteQuestion['certified']): Liste
   if (words.length < 10) throw new ReportError(`a service is ${quoteReportValue(line)}`);
   const [name = '', mode = '', wanted = '', running = '', done = '', unplaced = '', changed = ''] = words;
   const [flags = '', failures = '', end = '', ...rest] = words.slice(7);
-  const { visits = [], starts = [] } = Object.groupBy(rest, (word) => (word.startsWith('{') ? 'visits' : 'starts'));
+  const { visits = [], nodes = [], starts = [] } = Object.groupBy(rest, classifyWord);
   const ages = requireMatch('failures', failures, /^(-|\d+(,\d+){0,2})$/) === '-' ? [] : failures.split(',');
   return {
     name: requireMatch('name', name, SERVICE_NAME),
@@ -108,7 +108,16 @@ function parseService(line: string, certified: SiteQuestion['certified']): Liste
     ...(flags.includes('j') && { follows: 'clock' }),
     ...(starts.length > 0 && { failedStarts: starts.map(parseFailedStart) }),
     ...(visits.length > 0 && { visits: visits.map((word) => parseVisit(word, certified)) }),
+    ...(nodes.length > 0 && { servingNodes: nodes.map((word) => requireMatch('node', word.slice(1), NODE_ID)) }),
   };
+}
+
+const NODE_ID = /^[0-9a-z]{1,64}$/;
+
+/** Tells apart the words that follow the fixed fields of a service's line. */
+function classifyWord(word: string): 'visits' | 'nodes' | 'starts' {
+  if (word.startsWith('{')) return 'visits';
+  return word.startsWith('@') ? 'nodes' : 'starts';
 }
 
 /** Parses how a service's last task ended: an exit code, a word, or `-` if no task has ended. */

@@ -26,10 +26,12 @@ export function parseStartTrial(text: string, instanceId: string): StartTrial | 
     for (const { name, value } of splitReportLines(text, 'everswarm-start-trial 1')) facts.add(name, value);
     if (facts.required('instance') !== instanceId) return undefined;
     const leftovers = facts.optional('leftovers')?.split(',') ?? [];
+    const container = parseChoice('container', facts.required('container'), ['started', 'failed', 'hangs', 'unknown']);
+    const tasks = container === 'hangs' ? facts.optional('tasks') : facts.required('tasks');
     return {
-      container: parseChoice('container', facts.required('container'), ['started', 'failed', 'unknown']),
+      container,
       leftovers: leftovers.map((id) => parseWholeNumber('leftovers', id)),
-      runningTasks: parseWholeNumber('tasks', facts.required('tasks')),
+      runningTasks: tasks === undefined ? undefined : parseWholeNumber('tasks', tasks),
     };
   } catch (error) {
     if (error instanceof ReportError) return undefined;

@@ -1,7 +1,8 @@
+import { shortList } from '../../base/text/few.ts';
 import { compareText } from '../../base/text/text-order.ts';
 import { lacksBeginning, runDocker } from './manager.ts';
 import type { ManagerSession } from './session.ts';
-import { readServices, type ServiceState } from './stack-state.ts';
+import { readServices, type ServiceState, type TaskState } from './stack-state.ts';
 
 export interface LogLine {
   /** When the container wrote the line, in RFC 3339 with nanoseconds, which sorts as text. */
@@ -51,6 +52,34 @@ export async function readDockerServiceLogs(
   const lines = service.hasTerminal ? await parseRawLines(session, service, printed) : printed.flatMap(parseNamedLine);
   const problem = exitCode === 0 ? undefined : stderr.trim().split('\n').at(-1) || 'the command took too long';
   return { lines: sortLogLines(lines), problem, isCut: exitCode === undefined, isTooLong: lacksBeginning(ended) };
+}
+
+/** Each request occupies a manager for seconds, so only this many tasks are asked why a service's logs have timed out. */
+const MAX_SUSPECTED_TASKS = 6;
+
+/**
+ * Says which machines keep `docker service logs` waiting, after a read has timed out with these lines. Docker doesn't
+ * name them, so this asks for the logs of single tasks. Returns `undefined` if each of those tasks answers.
+ */
+export async function describeSilentMachines(
+  session: ManagerSession,
+  { tasks }: Pick<ServiceState, 'tasks'>,
+  lines: readonly LogLine[],
+): Promise<string | undefined> {
+  const heard = new Set(lines.map(({ stream }) => stream.slice(stream.lastIndexOf('.', stream.indexOf('/')) + 1)));
+  const started = tasks.filter(({ container, instanceId }) => container !== undefined && instanceId !== undefined);
+  const rank = ({ id, instanceId, wanted }: TaskState) =>
+    2 * Number(heard.has(`${id}/${instanceId}`)) + Number(!wanted);
+  const suspects = started.toSorted((a, b) => rank(a) - rank(b)).slice(0, MAX_SUSPECTED_TASKS);
+  const silent = await Promise.all(
+    suspects.map(async ({ id, instanceId }) => {
+      const { exitCode } = await runDocker(session, ['service', 'logs', '--raw', '--tail', '1', id], TASK_TIMES);
+      return exitCode === undefined ? (instanceId ?? []) : [];
+    }),
+  );
+  const machines = [...new Set(silent.flat())].sort();
+  if (machines.length === 0) return undefined;
+  return `Docker does not answer on ${shortList(machines)}, so the lines from there may be missing`;
 }
 
 function parseNamedLine(line: string): readonly LogLine[] {

@@ -10,6 +10,7 @@ RECENT = 600
 # Seconds in one state after which a task may hang.
 SLOW = 120
 MOST_NODES = 50
+MOST_SERVING_NODES = 5
 # The states in which a task waits for its node alone.
 UNDER_WAY = ("assigned", "accepted", "preparing", "starting")
 VXLANS = "com.docker.network.driver.overlay.vxlanid_list"
@@ -72,3 +73,9 @@ def failed_starts(tasks: list[Json], now: int) -> list[str]:
         slots.setdefault(slot_of(task), []).append(task)
     words = (word_for(own, slots, now) for own in by_node.values())
     return sorted(filter(None, words))[:MOST_NODES]
+
+
+def unanswering_nodes(nodes: list[Json], visits: list[Json]) -> list[str]:
+    """Takes the nodes on which a service runs. Names them unless each visit has got an answer from the service."""
+    has_answered = all(isinstance(visit["answer"], int) and visit["answer"] < 500 for visit in visits)
+    return [] if has_answered else sorted({f"@{node['ID']}" for node in nodes})[:MOST_SERVING_NODES]

@@ -11,7 +11,7 @@ from typing import Any
 from everswarm.engine import read_engine
 from everswarm.interrupted import has_server_port, interrupted_tasks
 from everswarm.report import json_line, needs_engine, print_packed
-from everswarm.reports.failed_starts import failed_starts, was_evicted
+from everswarm.reports.failed_starts import failed_starts, unanswering_nodes, was_evicted
 from everswarm.reports.health_checks import (
     LONG_RUN, check_of, could_fail_check, fits_failed_start, is_equally_long, judge_completed_tasks,
     longest_failed_start, may_be_failed_start, overdue_after, seems_stopped_by_check,
@@ -353,7 +353,7 @@ class Service:
         words = [
             spec["Name"], mode, wanted, running, done, unplaced, changed,
             "".join(flag for flag, is_set in flags.items() if is_set), ages, end,
-            *starts, *map(json_line, visits),
+            *starts, *map(json_line, visits), *unanswering_nodes(places_of(self, tasks), visits),
         ]
         is_suspect = not flags["q"] and (running < wanted or len(failures) > 0 or flags["b"])
         has_address = ADDRESS in labels or PRIVATE_ADDRESS in labels

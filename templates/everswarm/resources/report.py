@@ -4,9 +4,12 @@ Usage: report.py <socket of the engine> <run directory> <state directory> <the e
 """
 
 import shutil
+import socket
 import sys
 import threading
+import time
 
+from everswarm.engine import Request, seconds_until
 from everswarm.report import print_list
 from everswarm.resources.isolation import isolate
 from everswarm.resources.kill_summary import recent_kills, summarize_kills
@@ -20,6 +23,7 @@ MAX_LOG_ENTRIES = 20
 ALMOST_FULL_SHARE = 0.89
 # documents/monitor.sh.hbs ends this program after 18 seconds, and the whole report would be lost then.
 DISK_TIMEOUT = 14
+ENGINE_TIMEOUT = 3
 
 
 def disk_entries(run_directory: str, state_directory: str, docker_directory: str) -> list[Json]:
@@ -41,11 +45,26 @@ def disk_entries(run_directory: str, state_directory: str, docker_directory: str
     return [dict(entry)]
 
 
+def engine_entries(request: Request, deadline: float) -> list[Json]:
+    """Only a timeout counts. It proves nothing yet, but makes the controller test the machine (Safety 39)."""
+    try:
+        request.answer(seconds_until(deadline))
+    except socket.timeout:
+        return [{"kind": "silent-engine"}]
+    return []
+
+
 def main() -> None:
     run_directory, state_directory, docker_directory = sys.argv[2:5]
     entries: list[Json] = []
+    request, deadline = None, time.monotonic() + ENGINE_TIMEOUT
+    with isolate("ask the engine"):
+        # To answer this request, Docker also asks containerd. The answer is read after the slow look at the disk.
+        request = Request("GET", "/version")
     with isolate("report the disk"):
         entries += disk_entries(run_directory, state_directory, docker_directory)
+    with isolate("report the engine"):
+        entries += engine_entries(request, deadline) if request else []
     with isolate("report the kills"):
         entries += [{"kind": "kills", **one} for one in summarize_kills(recent_kills(run_directory))[:MAX_KILL_ENTRIES]]
     with isolate("report the logs"):

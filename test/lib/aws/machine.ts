@@ -39,6 +39,7 @@ export class StubMachine implements AsyncDisposable {
       hostname: join(directory, 'hostname'),
       sysctls: join(directory, 'etc/sysctl.d/everswarm.conf'),
       kernel: join(directory, 'kernel'),
+      processes: join(directory, 'processes'),
       program: join(directory, 'program'),
       units: join(directory, 'units'),
       devices: join(directory, 'devices'),

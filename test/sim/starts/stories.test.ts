@@ -149,6 +149,63 @@ describe('a machine on which tasks cannot start', () => {
     }));
 });
 
+describe('a machine whose Docker hangs while its tasks seem to run', () => {
+  const HANG: BrokenStarts = { cause: 'hang', lasts: 'until-restart' };
+
+  /** No task starts after the fault, so only the monitor can notice the fault. */
+  async function strikeAtRest(world: World, id: string, fault: BrokenStarts): Promise<void> {
+    await deployEverywhere(world, 'web');
+    await run(world, 2 * MINUTE);
+    breakStarts(world, id, fault);
+  }
+
+  for (const [role, choose] of [
+    ['worker', worker],
+    ['leader', viaLeader],
+  ] as const) {
+    it(`gets a restart if it is the ${role}`, () =>
+      story(async (world) => {
+        const id = choose(world);
+        await strikeAtRest(world, id, HANG);
+        await repaired(world, [id], 8);
+        assert.ok(await isWholeWithin(world, 5 * MINUTE));
+        assert.deepEqual(await remedies(world), ['drainNodes', 'restartEngine']);
+      }));
+  }
+
+  it('waits while the quorum needs it, and a message names it', () =>
+    story(
+      async (world) => {
+        const id = viaLeader(world);
+        world.fleet.faults.agentOffline(takers(world).find((other) => other !== id) ?? assert.fail());
+        await strikeAtRest(world, id, HANG);
+        await run(world, 10 * MINUTE);
+        assert.deepEqual(await remedies(world), []);
+        assert.match(messages(world), new RegExp(`Docker hangs on ${id}.*another machine is unhealthy`));
+      },
+      specOf(3, 0),
+    ));
+
+  it('gets a restart although a service can run nowhere else', () =>
+    story(
+      async (world) => {
+        const constraints = ['node.role==worker'];
+        void world.fleet.swarm.createService(viaLeader(world), { name: 'bound', replicas: 1, constraints });
+        await strikeAtRest(world, worker(world), HANG);
+        await repaired(world, workers(world), 8);
+      },
+      specOf(1, 1),
+    ));
+
+  it('is only named if it is overloaded', () =>
+    story(async (world) => {
+      await strikeAtRest(world, worker(world), { cause: 'overload', lasts: 'forever' });
+      await run(world, 15 * MINUTE);
+      assert.deepEqual(await remedies(world), []);
+      assert.match(messages(world), new RegExp(`Docker does not answer in time on ${worker(world)}`));
+    }));
+});
+
 it('ten bad releases and the outage of a registry restart nothing', () =>
   story(
     async (world) => {

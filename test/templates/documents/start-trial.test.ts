@@ -44,3 +44,36 @@ describe('the trial container of a machine (Safety 39)', () => {
     assert.deepEqual(await tryContainers(`"network inspect"*) exit 1 ;; ${lacksBridge}`), ['started']);
   });
 });
+
+describe('the trial of a machine whose Docker gives no answer (Safety 39)', () => {
+  /**
+   * @param silent the first word of the request that times out
+   * @param state the state of containerd's thread meanwhile, as in `ps`
+   */
+  async function tryWhileSilent(silent: string, state: string) {
+    await using machine = await StubMachine.create();
+    await machine.stub('systemctl', 'echo active');
+    await machine.stub('ip', 'exit 0');
+    // The request times out after the script has looked at the threads twenty times, however long that takes.
+    const timeOut = 'until [ "$(grep -c ^sleep calls)" -ge 20 ]; do /bin/sleep 0.01; done; exit 124';
+    await machine.stub('sleep', '/bin/sleep 0.001');
+    await machine.stub(
+      'docker',
+      `case "$1" in ${silent}) : > calls; ${timeOut} ;; import) cat > /dev/null ;; ps) echo alive; echo ended ;; esac`,
+    );
+    await machine.put('processes/7/task/8/stat', `8 (containerd) ${state} 1 7`);
+    await machine.put('processes/9/task/9/stat', '9 (java) R 1 9');
+    await machine.put('processes/9/cgroup', '0::/system.slice/docker-alive.scope');
+    return parseStartTrial((await machine.run(documentScript('demo', 'start-trial', machine.paths))).stdout, ME);
+  }
+
+  it('finds a hang if the daemons sleep, and counts only the tasks that still have a process', async () => {
+    assert.deepEqual(await tryWhileSilent('version', 'T'), { container: 'hangs', leftovers: [], runningTasks: 1 });
+    assert.equal((await tryWhileSilent('run', 'S'))?.container, 'hangs');
+  });
+
+  it('has no result if a daemon waits for a processor or a disk', async () => {
+    assert.equal((await tryWhileSilent('run', 'R'))?.container, 'unknown');
+    assert.equal((await tryWhileSilent('import', 'D'))?.container, 'unknown');
+  });
+});

@@ -4,6 +4,7 @@ import type { Script } from './document.ts';
 
 /** What a visit gets on a machine with a bad AMI. A port that drops its packets gives no answer at all. */
 const ANSWERS: Partial<Record<AmiFlaw, number | 'unknown'>> = { 'breaks-sites': 502, 'closes-ports': 'unknown' };
+const MAX_SERVING_NODES = 5;
 
 /**
  * The visits to a service's hosts, as words for its line in the document `services`. The simulation has no proxy, so the
@@ -17,5 +18,10 @@ export function visitSites({ machine, parameter }: Script, state: SwarmState, se
   if (!runs && parameter('sites').startsWith('http')) return [];
   const { flaw } = machine.launchRequest;
   const answer = tasks.some(getsRequests) ? ((flaw && ANSWERS[flaw]) ?? 200) : 'unknown';
-  return hosts.map((host) => JSON.stringify({ url: `https://${host.trim()}/`, host: host.trim(), path: '/', answer }));
+  const visits = hosts.map((host) =>
+    JSON.stringify({ url: `https://${host.trim()}/`, host: host.trim(), path: '/', answer }),
+  );
+  if (answer === 200 || hosts.length === 0) return visits;
+  const nodes = new Set(tasks.flatMap(({ state, nodeId }) => (state === 'running' ? `@${nodeId}` : [])));
+  return [...visits, ...[...nodes].sort().slice(0, MAX_SERVING_NODES)];
 }

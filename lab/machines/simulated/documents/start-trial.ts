@@ -2,6 +2,8 @@ import { answers } from '../swarm/client.ts';
 import { machineFaultOf, VXLAN_ID } from '../swarm/start-faults.ts';
 import { EXIT, failed, type Outcome, type Script } from './document.ts';
 
+const CONTAINER = { runtime: 'failed', vxlan: 'started', hidden: 'started', hang: 'hangs', overload: 'unknown' };
+
 /** `start-trial` */
 export async function startTrial({ world, machine }: Script): Promise<Outcome> {
   await world.clock.sleep(world.draw(world.timings.startTask));
@@ -13,7 +15,7 @@ export async function startTrial({ world, machine }: Script): Promise<Outcome> {
     `instance ${engine.instanceId}`,
     `tasks ${engine.containers.size}`,
     ...(fault === 'vxlan' ? [`leftovers ${VXLAN_ID}`] : []),
-    `container ${fault === 'runtime' ? 'failed' : 'started'}`,
+    `container ${fault === undefined ? 'started' : CONTAINER[fault]}`,
     'end',
   ];
   return { exitCode: EXIT.done, stdout: `${report.join('\n')}\n`, stderr: '' };

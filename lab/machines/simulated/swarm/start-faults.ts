@@ -6,8 +6,11 @@ export const VXLAN_ID = 4097;
 
 /** Why an engine rejects all new tasks, while its node is ready and its containers keep running. */
 export interface BrokenStarts {
-  /** `hidden`: a plain container starts. */
-  readonly cause: 'runtime' | 'vxlan' | 'hidden';
+  /**
+   * `hidden`: a plain container starts. `hang`: containerd doesn't answer. `overload`: Docker answers too late, and only
+   * the tasks still start.
+   */
+  readonly cause: 'runtime' | 'vxlan' | 'hidden' | 'hang' | 'overload';
   readonly lasts: 'until-restart' | 'until-reboot' | 'forever';
 }
 
@@ -29,7 +32,8 @@ export function machineFaultOf({ startFaults }: World, { instanceId, run }: Engi
 }
 
 export function rejects(world: World, engine: Engine, service: string): boolean {
-  if (machineFaultOf(world, engine) !== undefined) return true;
+  const fault = machineFaultOf(world, engine);
+  if (fault !== undefined && fault !== 'overload') return true;
   const { deletedImages, refusedImages } = world.startFaults;
   const cannotPull = deletedImages.has(service) || refusedImages.has(service);
   if (cannotPull && !engine.disk.images?.includes(service)) return true;

@@ -5,7 +5,12 @@ import { isRunUnderWay, runsOf } from '../../../services/commands/jobs/runs.ts';
 import { readStack } from '../../../services/follow/follow-stack.ts';
 import { readKeptLogs } from '../../../services/swarm/cloudwatch-logs.ts';
 import { stateRequest } from '../../../services/swarm/manager.ts';
-import { type LogLine, readDockerServiceLogs, sortLogLines } from '../../../services/swarm/service-logs.ts';
+import {
+  describeSilentMachines,
+  type LogLine,
+  readDockerServiceLogs,
+  sortLogLines,
+} from '../../../services/swarm/service-logs.ts';
 import { type ManagerSession, withSession } from '../../../services/swarm/session.ts';
 import { readServices, type ServiceState, type ServicesRead } from '../../../services/swarm/stack-state.ts';
 import { CliError } from '../../cli-error.ts';
@@ -77,13 +82,14 @@ export const logs: CommandDefinition = {
         return EXIT.done;
       }
       const request = { chosen, read, duration, limit };
-      const { known, problems } = await readFromDocker(context, session, request);
+      const { known, problems, hasSilentMachine } = await readFromDocker(context, session, request);
       const { lines, cut } = await addFromCloudWatch(context, connection, { ...request, known });
       const sorted = sortLogLines(lines);
       print(context, { data: sorted, lines: () => sorted.map((line) => formatLogLine(line, context)) });
       noteMissingLogLines(context, { lines, limit, cut });
-      if (problems.size > 0 && !(follow && chosen.length > 1)) {
-        throw new CliError(EXIT.failed, [...problems].join('; '), 'See `everswarm ps --all`.');
+      if (problems.size > 0 && !(follow && (chosen.length > 1 || hasSilentMachine))) {
+        const remedy = hasSilentMachine ? 'See `everswarm status`.' : 'See `everswarm ps --all`.';
+        throw new CliError(EXIT.failed, [...problems].join('; '), remedy);
       }
       printWarnings(context, [...problems]);
       if (follow) await followLogs(context, session, { chosen, read, known });
@@ -128,21 +134,26 @@ interface LogRequest {
 async function readFromDocker(context: CommandContext, session: ManagerSession, request: LogRequest) {
   const { chosen, read, duration, limit } = request;
   const from = duration === undefined ? undefined : `${Math.round(duration / SECOND)}s`;
-  // Which log lines to ask Docker for. With several services, each request also gets a timeout, because `docker service
-  // logs` waits for an unresponsive machine, and would hold up the lines of all other services.
-  const range = { from, tail: limit, ...(chosen.length > 1 && { seconds: LOG_READ_TIMEOUT_SECONDS }) };
+  const range = { from, tail: limit };
   const known = new Map<string, readonly LogLine[]>();
   const problems = new Set<string>();
-  const readOne = async (service: ServiceState) => ({
-    service,
-    ...(await readDockerServiceLogs(session, service, range)),
-  });
+  let hasSilentMachine = false;
+  const readOne = async (service: ServiceState) => {
+    // The first read has a timeout, because `docker service logs` would wait forever for an unresponsive machine.
+    const logs = await readDockerServiceLogs(session, service, { ...range, seconds: LOG_READ_TIMEOUT_SECONDS });
+    const silence = logs.isCut ? await describeSilentMachines(session, service, logs.lines) : undefined;
+    hasSilentMachine ||= silence !== undefined;
+    // If all machines answer, the logs are only long. Other services' lines must not wait for them.
+    const needsMoreTime = logs.isCut && silence === undefined && chosen.length === 1;
+    if (needsMoreTime) return { service, ...(await readDockerServiceLogs(session, service, range)) };
+    return { service, ...logs, problem: silence ?? logs.problem };
+  };
   for (const { service, lines, problem, isTooLong } of await Promise.all(expandJobsToRuns(chosen, read).map(readOne))) {
     if (isTooLong) noteTooLong(context, service.name);
     known.set(service.name, lines);
     if (problem !== undefined) problems.add(chosen.length > 1 ? `${service.name}: ${problem}` : problem);
   }
-  return { known, problems };
+  return { known, problems, hasSilentMachine };
 }
 
 /**

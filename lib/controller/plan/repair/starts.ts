@@ -145,7 +145,14 @@ function drainFirst(cluster: ClusterWithQuorum, draft: Draft, { machine, fault, 
     draft.act({ kind: 'recordStartRepair', repair: { ...repair, drainsSince: now }, reason });
     return false;
   }
-  return cluster.nodesOf(machine).every((node) => drainBeforeLeaving(cluster, draft, node, { since, name, reason }));
+  // A Docker that hangs stops no task, so its drain only gives Swarm the time to start the tasks on other machines.
+  const hangs = fault.finding === 'hang';
+  if (hangs && now - since >= LIMITS.drain) return true;
+  const otherManager = cluster.swarm.agreeingManagers.find(({ instanceId }) => instanceId !== fault.instanceId);
+  const via = hangs ? otherManager?.instanceId : undefined;
+  return cluster
+    .nodesOf(machine)
+    .every((node) => drainBeforeLeaving(cluster, draft, node, { since, via, name, reason }));
 }
 
 /** Takes back a drain or a request for replacement that is no longer needed, and forgets a repair that is long over. */

@@ -1,5 +1,5 @@
 import { OUTPUT_CUT } from '../../swarm/manager.ts';
-import { type LogLine, readDockerServiceLogs, sortLogLines } from '../../swarm/service-logs.ts';
+import { describeSilentMachines, type LogLine, readDockerServiceLogs, sortLogLines } from '../../swarm/service-logs.ts';
 import type { ManagerSession } from '../../swarm/session.ts';
 import type { ServiceState } from '../../swarm/stack-state.ts';
 
@@ -20,10 +20,11 @@ export async function readRunLogs(
 ): Promise<{ readonly lines: readonly LogLine[]; readonly unread: ReadonlyMap<string, string> }> {
   const started = runs.filter(({ tasks }) => tasks.some(({ container }) => container !== undefined));
   const reads = await Promise.all(
-    started.map(async (run) => ({
-      run,
-      read: await readDockerServiceLogs(session, run, { ...range, seconds: TIMEOUT_SECONDS }),
-    })),
+    started.map(async (run) => {
+      const read = await readDockerServiceLogs(session, run, { ...range, seconds: TIMEOUT_SECONDS });
+      const silence = read.isCut ? await describeSilentMachines(session, run, read.lines) : undefined;
+      return { run, read: { ...read, problem: silence ?? read.problem } };
+    }),
   );
   const unread = new Map<string, string>();
   for (const { run, read } of reads) {

@@ -15,7 +15,7 @@ it('a garbled trial passes on only numbers that the table can store', async () =
     const trial = parseStartTrial(REPORT.slice(0, at) + text + REPORT.slice(at), 'i-1');
     return (
       trial === undefined ||
-      [trial.runningTasks, ...trial.leftovers].every((one) => Number.isSafeInteger(one) && one >= 0)
+      [trial.runningTasks ?? 0, ...trial.leftovers].every((one) => Number.isSafeInteger(one) && one >= 0)
     );
   };
   const noise = fc.oneof(fc.string(), fc.bigInt().map(String));

@@ -131,6 +131,30 @@ describe('everswarm logs', () => {
     assert.equal((await it.run('logs', 'web', '--since', 'yesterday')).exit, 2);
   });
 
+  it('prints what the other machines have, and names a machine that does not answer', async () => {
+    const tasks = [
+      task('web', 'running', { id: 'good', container: 'c1' }),
+      task('web', 'running', { id: 'stuck', slot: 2, machine: 'i-0000000b', container: 'c2' }),
+    ];
+    const it = await createServicesWorld({
+      state: () => ({ services: [service('web')], tasks }),
+      docker: (words) => ({ exitCode: words.includes('good') ? 0 : null, stdout: line(1, 1, 'a') }),
+    });
+    const { exit, out, notes } = await it.run('logs', 'web');
+    assert.deepEqual([exit, out], [1, ['2026-01-02 03:04:01 shop_web.1@i-0a a']]);
+    assert.match(notes.join(), /Docker does not answer on i-0000000b, so/);
+  });
+
+  it('reads long logs again with more time if all machines answer', async () => {
+    let reads = 0;
+    const docker = (words: readonly string[]) => {
+      reads += Number(words.includes('shop_web'));
+      return { exitCode: reads === 1 && words.includes('shop_web') ? null : 0, stdout: line(1, 1, `read ${reads}`) };
+    };
+    const { exit, out } = await (await createServicesWorld({ docker })).run('logs', 'web');
+    assert.deepEqual([exit, out], [0, ['2026-01-02 03:04:01 shop_web.1@i-0a read 2']]);
+  });
+
   it('says so if a task has as many lines as the limit allows', async () => {
     const stdout = [line(1, 1, 'a'), line(2, 2, 'b'), line(3, 1, 'c')].join('\n');
     const it = await createServicesWorld({ docker: () => ({ exitCode: 0, stdout }) });
