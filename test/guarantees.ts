@@ -100,7 +100,11 @@ export const GUARANTEES: Readonly<Record<number, Checks>> = {
   38: { tests: ['managers stay while their boot script is too long', 'if the key changes during the drain'] },
   39: {
     rules: ['half-dead-is-repaired-or-named', 'the-healthy-are-spared'],
-    tests: ['is only named if it has local data', 'is only named if it is overloaded', 'ten bad releases and the outage of a registry restart nothing'],
+    tests: [
+      'is only named if it has local data',
+      'is only named if it is overloaded',
+      'ten bad releases and the outage of a registry restart nothing',
+    ],
   },
   40: {
     rules: ['bad-ami-is-taken-back'],

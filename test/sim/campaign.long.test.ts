@@ -32,6 +32,7 @@ const RARE: ReadonlySet<ActionKind> = new Set([
   'forceNewCluster',
   'forceTermination',
   'forgetStartRepair',
+  'growFileSystem',
   'pauseRollout',
   'prepareOutage',
   'recordOutage',

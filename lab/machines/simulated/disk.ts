@@ -18,6 +18,8 @@ export type Damage =
 export interface Disk {
   format: 'blank' | 'ext4';
   sizeGiB: number;
+  /** True if the volume has grown, and the file system with Docker's data has not followed yet. @default false */
+  isGrowable?: boolean;
   /** `/var/lib/docker/swarm`. `undefined` if the engine is in no Swarm. */
   swarm: SwarmDisk | undefined;
   damage: Damage | undefined;

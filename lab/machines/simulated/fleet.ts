@@ -125,7 +125,7 @@ export function createSimulatedFleet(options: SimulatedFleetOptions): SimulatedF
       volumes.set(volumeId, { ...data, sizeGiB });
     },
     async growVolume(volumeId, sizeGiB) {
-      volume(volumeId).sizeGiB = sizeGiB;
+      Object.assign(volume(volumeId), { sizeGiB, isGrowable: true });
     },
     async createSnapshot(snapshotId, volumeId) {
       const copy = faults.snapshot(volumeId);

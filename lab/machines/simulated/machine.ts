@@ -263,6 +263,8 @@ export async function runBootScript(world: World, machine: Machine): Promise<voi
     return fail(`volume ${order.volumeId} was detached during the mount`);
   }
   machine.mounted = disk !== machine.root;
+  // The boot script grows the file system.
+  if (disk.isGrowable === true) disk.isGrowable = false;
   if (machine.launchRequest.flaw === 'breaks-docker') return fail(DOCKER_FAILURE);
   const { instanceId, privateIp } = machine.launchRequest;
   const labels = machine.labelOverrides ?? order.labels;

@@ -77,7 +77,7 @@ export interface NetworkSeen {
 
 export type MachineSpace = Pick<
   MachineProbe,
-  'usedBytes' | 'freeBytes' | 'rootFreeBytes' | 'fileSystem' | 'rootFileSystem'
+  'usedBytes' | 'freeBytes' | 'rootFreeBytes' | 'fileSystem' | 'rootFileSystem' | 'isGrowable'
 >;
 
 /**
@@ -248,6 +248,8 @@ export interface MachineProbe {
   /** The inodes and faults of `/var/lib/docker`. `rootFileSystem` has those of the root disk. @default unknown */
   readonly fileSystem?: FileSystemSeen;
   readonly rootFileSystem?: FileSystemSeen;
+  /** True if the EBS volume with Docker's data has become larger than its file system. */
+  readonly isGrowable?: true;
   /** Whether `/var/lib/docker` is its own mount. */
   readonly volumeMounted: boolean;
   /**

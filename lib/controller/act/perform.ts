@@ -31,6 +31,7 @@ import { rollBack } from './rollout/roll-back.ts';
 import { attachVolume } from './state-volumes/attach.ts';
 import { expireSnapshots, recordBackupCheck, tagBackup } from './state-volumes/backups.ts';
 import { createVolume } from './state-volumes/create.ts';
+import { growFileSystem } from './state-volumes/grow.ts';
 import { markVolume, unmarkVolume } from './state-volumes/mark.ts';
 import { initSwarm } from './swarm/initialise.ts';
 import { rotateTokens } from './swarm/join-tokens.ts';
@@ -69,6 +70,7 @@ const EXECUTORS: { readonly [K in Exclude<ActionKind, RecordActionKind>]: Execut
   drainNodes,
   restartEngine,
   createVolume,
+  growFileSystem,
   markVolume,
   unmarkVolume,
   tagBackup,

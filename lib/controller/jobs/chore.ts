@@ -5,7 +5,7 @@ import { EverswarmError } from '../../base/errors.ts';
 import { SECOND, type Timestamp } from '../../base/time.ts';
 import { isLive } from '../../cluster/groups/groups.ts';
 import { findOngoingOutage } from '../../cluster/groups/only-manager.ts';
-import { findOldestStrayLaunch } from '../../cluster/jobs/places.ts';
+import { findOldestStrayLaunch, withoutRunsOnEndedManagers } from '../../cluster/jobs/places.ts';
 import type { JobsRecord } from '../../cluster/jobs/records.ts';
 import { findJobsWithoutPlace, limitNewRuns } from '../../cluster/jobs/running-work.ts';
 import type { Records } from '../../cluster/records.ts';
@@ -122,7 +122,8 @@ export class JobChore implements Chore {
       jobsWithoutPlace: findJobsWithoutPlace(newest.cluster),
       outageSince: findOngoingOutage(cluster)?.at,
     };
-    const plan = this.#options.plan(before.jobs, { ...planContext, ...maintenance, list: listed.value });
+    const list = withoutRunsOnEndedManagers(cluster, listed.value);
+    const plan = this.#options.plan(before.jobs, { ...planContext, ...maintenance, list });
     const record = await this.#store(before, plan, now);
     if (record === undefined) return undefined;
     const results = await this.#sendCommands(plan.commands, context);

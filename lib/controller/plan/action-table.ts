@@ -155,6 +155,13 @@ export const ACTIONS: { readonly [K in ActionKind]: ActionTraits<ActionOf<K>> } 
     effect: 'change',
     subjects: ({ instanceIds }) => instanceIds,
   },
+  growFileSystem: {
+    words: 'grow its file system',
+    effect: 'change',
+    subjects: ({ instanceId }) => [instanceId],
+    // The action has its own lane, so that its failure stops no other work on the machine.
+    lane: ({ instanceId }) => `file system of ${instanceId}`,
+  },
   promoteNode: { words: 'promote it to manager', effect: 'change', subjects: ({ nodeId }) => [nodeId] },
   activateNodes: { words: 'let its node run tasks again', effect: 'change', subjects: ({ nodeIds }) => nodeIds },
   leaveSwarm: {

@@ -143,6 +143,8 @@ export type Action = {
    * machines, and restart the tasks that Docker has not registered in those networks.
    */
   | { readonly kind: 'repairNetwork'; readonly instanceIds: readonly string[] }
+  /** Has a machine grow the file system with Docker's data to the size of its EBS volume, while Docker keeps running. */
+  | { readonly kind: 'growFileSystem'; readonly instanceId: string }
   /** Has a manager set the declared labels and the zone on nodes. */
   | { readonly kind: 'labelNodes'; readonly sets: readonly LabelSet[]; readonly via: string }
   /** Promotes a declared manager whose node is a worker. */

@@ -28,6 +28,7 @@ import { removeFormerManagers } from './removal/former-managers.ts';
 import { planReturnedStateVolumes } from './removal/returned-state-volumes.ts';
 import { removeSurplusMachines } from './removal/surplus.ts';
 import { endOperations } from './repair/end-operations.ts';
+import { growFileSystems } from './repair/file-systems.ts';
 import { askManagers, planManagerRepairs } from './repair/managers.ts';
 import { deleteStaleRecords } from './repair/repair.ts';
 import { orderReplacements } from './repair/scheduled-events.ts';
@@ -153,6 +154,8 @@ function planAll(cluster: Cluster, draft: Draft, realCluster: Cluster): Plan {
   // begin only in an otherwise empty plan, so that no repair waits for them.
   if (!isRecovering) draft.side('backups', () => planPostponedBackupCheck(cluster, draft));
   if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
+  // This step is last, so that a file system that can't grow doesn't keep other work from finding an empty plan.
+  if (!isRecovering) growFileSystems(cluster, draft);
   const drafted = draft.side('new AMIs', () => oneMachineOnTrial(cluster, draft.plan())) ?? draft.plan();
   const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));
   // Remove whatever concerns a zone with an outage, or something that this plan must not touch (`scope.ts`). This

@@ -124,6 +124,7 @@ export const PURPOSES: readonly WorkPurpose[] = (
     ['rebootMachine', 'rebooting %', 'rebooted %'],
     ['restartEngine', 'restarting Docker on %', 'restarted Docker on %'],
     ['repairNetwork', 'repairing the network of %', 'repaired the network of %'],
+    ['growFileSystem', 'growing the file system of %', 'grew the file system of %'],
     ['beginOperation', 'working on %', 'worked on %'],
     ['suspect', 'checking %', 'checked %'],
     ['deregisterManager', 'keeping requests away from %', 'kept requests away from %'],

@@ -7,6 +7,7 @@ import { withGroup } from '../changes.ts';
 import { AFTER_FAILED_BOOT, AFTER_SILENCE, BY_ORDER } from '../outages/stories.ts';
 import { HOME_IDS, specOf, withWorkers } from '../spec.ts';
 import { protectEveryMachine } from '../stories/drains.ts';
+import { growStateVolume } from '../stories/grown-volumes.ts';
 import { RESTORE_OF_ONE } from '../stories/restores.ts';
 import { GROWTH } from '../stories/sizes.ts';
 import {
@@ -67,6 +68,7 @@ export const OCCASIONS: Readonly<Record<ActionKind, Occasion | string>> = {
   rebootMachine: when((world) => world.fleet.faults.hangMachine(worker(world).id)),
   restoreTag: when((world) => worker(world).tags.delete(TAG.cluster)),
   repairNetwork: when((world) => world.fleet.faults.loseForwarding(worker(world).id), protectEveryMachine),
+  growFileSystem: when((world) => growStateVolume(world, manager(world).id)),
   claimGenesis: FIRST_START,
   initSwarm: FIRST_START,
   recordGenesis: FIRST_START,

@@ -14,6 +14,7 @@ import {
   isCutOff,
   jobStory,
   losesLeader,
+  losesMachine,
   losesStarter,
   pauses,
   REPORT,
@@ -28,6 +29,8 @@ describe('a job on a schedule', () => {
   it('makes up only its newest run after a pause', () => holds(pauses));
   it('runs once, although the table or the Swarm forgets the run', () => holds(forgets));
   it('does not overlap with a run behind a cut network', () => holds(isCutOff));
+  it('continues after the end of a manager that gets no new machine', () => holds(losesMachine('managers')));
+  it('continues after the end of a worker that gets no new machine', () => holds(losesMachine('workers')));
   it('runs once in the night in which the clocks go forward', () => holds(clocksGoForward));
   it('runs once in the night in which the clocks go back', () => holds(clocksGoBack));
 

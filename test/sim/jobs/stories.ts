@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { powerCut } from '../../../lab/region/ec2/lifecycle.ts';
+import { TAG } from '../../../lib/base/names.ts';
 import type { ClusterSpec } from '../../../lib/spec/spec.ts';
+import { withGroup } from '../changes.ts';
 import type { Overrides } from '../overrides.ts';
 import { run, runScenario, type Scenario } from '../planted/scenario.ts';
 import { specOf } from '../spec.ts';
@@ -136,6 +138,24 @@ export const isCutOff = jobStory(
   },
   { spec: specOf(3, 0) },
 );
+
+/** The machine of a run dies, and EC2 has no capacity for its successor. The job must run again within four minutes. */
+export function losesMachine(group: 'managers' | 'workers'): Scenario {
+  const play = async (world: World) => {
+    const { clock, jobs, region, truth, weather } = world;
+    const listMachinesOfRuns = () => jobs.ledger.runs.flatMap(({ execution }) => execution?.engine.instanceId ?? []);
+    const findVictim = () =>
+      truth.live().find(({ id, tags }) => id === listMachinesOfRuns().at(-1) && tags.get(TAG.group) === group);
+    void deployJob(world, { ...REPORT, expression: '* * * * *', work: { lasts: 30_000, exitCode: 0 } });
+    await clock.run(() => findVictim() !== undefined, 20 * MINUTE);
+    const { length: before } = listMachinesOfRuns();
+    weather.launchRefusal = 'InsufficientInstanceCapacity';
+    void powerCut(region.internals.ec2, findVictim() ?? assert.fail(`no run has started on the ${group}`));
+    assert.ok(await clock.run(() => listMachinesOfRuns().length > before, 4 * MINUTE), 'the job has not run again');
+  };
+  const spec = group === 'workers' ? withGroup(specOf(3, 2), 'managers', { workloads: false }) : specOf(3, 0);
+  return (seed, overrides) => runScenario(seed, { ...overrides, checksServices: true }, play, spec);
+}
 
 /** The managers lose each other for some milliseconds, just after one of them has noted its attempt to start a run. */
 export function losesLeader(duration: number, expected: Expected): Scenario {

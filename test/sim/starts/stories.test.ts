@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { BrokenStarts } from '../../../lab/machines/simulated/swarm/start-faults.ts';
+import { withGroup } from '../changes.ts';
 import { isWholeWithin, run, runScenario } from '../planted/scenario.ts';
 import { specOf } from '../spec.ts';
 import { MINUTE, viaLeader } from '../stories/story.ts';
@@ -189,12 +190,10 @@ describe('a machine whose Docker hangs while its tasks seem to run', () => {
   it('gets a restart although a service can run nowhere else', () =>
     story(
       async (world) => {
-        const constraints = ['node.role==worker'];
-        void world.fleet.swarm.createService(viaLeader(world), { name: 'bound', replicas: 1, constraints });
         await strikeAtRest(world, worker(world), HANG);
         await repaired(world, workers(world), 8);
       },
-      specOf(1, 1),
+      withGroup(specOf(1, 1), 'managers', { workloads: false }),
     ));
 
   it('is only named if it is overloaded', () =>

@@ -55,6 +55,10 @@ async function runStep(run: Run): Promise<Outcome> {
     .parameter('items')
     .split(',')
     .map((item) => item.split(':'));
+  if (name === 'grow') {
+    if (run.machine.engine !== undefined) run.machine.engine.disk.isGrowable = false;
+    return done('grown');
+  }
   if (name === 'label') return await label(run, items);
   const step = STEPS[name];
   if (step === undefined) return failed(EXIT.other, `there is no step "${name}"`);

@@ -1,6 +1,6 @@
 import { answers } from '../swarm/client.ts';
 import { done, EXIT, failed, type Outcome, type Script } from './document.ts';
-import { spaceLine } from './probe.ts';
+import { growableLine, spaceLine } from './probe.ts';
 
 /** What a simulated manager says. Simulated machines have no networks, so only the faults decide what is wrong. */
 const LOOKUPS = 'eNqLjgUAARUAuQ==';
@@ -14,7 +14,7 @@ export async function network({ world, machine, parameter, text }: Script): Prom
   const now = world.clock.now();
   const wrong = `names wrong ${Math.floor((now - namesWrongFrom) / 1000)} 1 of 2 tasks of web are missing`;
   // A released controller refuses a report with lines that its own script doesn't print.
-  const space = text.includes('root_free') ? [spaceLine(machine, text)] : [];
+  const space = text.includes('root_free') ? [spaceLine(machine, text), ...growableLine(machine, text)] : [];
   const found =
     parameter('step') === 'list'
       ? [`lookups ${LOOKUPS}`]

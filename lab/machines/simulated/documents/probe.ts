@@ -42,6 +42,7 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
     ...fileSystemField(disk ?? machine.root, text).map((field) => `file-system ${field}`),
     ...fileSystemField(machine.root, text).map((field) => `root-file-system ${field}`),
     ...(text.includes('watchdog $watchdog') ? ['watchdog connected 0'] : []),
+    ...growableLine(machine, text),
     `mounted ${machine.mounted ? 'yes' : 'no'}`,
     `raft ${disk?.swarm?.raft === undefined || disk.damage === 'raft-deleted' ? 'none' : 'present'}`,
     `raft-age ${raftAge(disk, machine.clockSkew)}`,
@@ -63,6 +64,11 @@ export async function probe({ world, machine, key, text }: Script): Promise<Outc
   }
   lines.push('end');
   return { exitCode: 0, stdout: `${lines.join('\n')}\n`, stderr: '' };
+}
+
+/** The line `growable`, which the script of an older version doesn't print. */
+export function growableLine({ engine }: Machine, script: string): readonly string[] {
+  return engine?.disk.isGrowable === true && script.includes('growable') ? ['growable yes'] : [];
 }
 
 /** The line `space` of the document `network`. */

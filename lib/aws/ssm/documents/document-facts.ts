@@ -352,10 +352,14 @@ const FACTS: Readonly<Record<DocumentKey, DocumentFacts>> = {
     description: 'Reserves the names of volumes, and prepares, links and releases their disks',
     parameters: {
       ...EFFECT_PARAMETERS,
-      step: { description: 'What to do with each item', allowedPattern: '^(reserve|link|unlink|copy|label)$' },
+      step: {
+        description: 'What to do. The step grow takes no items',
+        allowedPattern: '^(reserve|link|unlink|copy|label|grow)$',
+      },
       items: {
         description: 'Comma-separated, with colons between their fields (templates/README.md has the format)',
         allowedPattern: DISK_ITEMS,
+        default: '',
       },
     },
     executionSeconds: 60,

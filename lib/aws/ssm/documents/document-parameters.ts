@@ -69,4 +69,4 @@ export const VOLUMES = `^(${VOLUME_NAME}(,${VOLUME_NAME})*)?$`;
 const DISK = 'vol-[0-9a-f]{8,17}';
 const DISK_ITEM = `(${VOLUME_NAME}:(keep|aside|free|${DISK}(:blank|:used|:failed)?)|[0-9a-z]{1,64}:${VOLUME_NAME}:(on|off))`;
 /** Matches the parameter `items` of the SSM document `disks`: a comma-separated list of the volumes to work on. */
-export const DISK_ITEMS = `^${DISK_ITEM}(,${DISK_ITEM})*$`;
+export const DISK_ITEMS = `^(${DISK_ITEM}(,${DISK_ITEM})*)?$`;

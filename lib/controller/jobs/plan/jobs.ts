@@ -116,7 +116,7 @@ function planJob(
   job = runs.filter(({ due }) => wereOpen.has(due)).reduceRight(withUnreportedRun, job);
   if (schedule === undefined) return { job: trimHistory(job), isBehind: false };
 
-  // On a machine that is cut off, a run continues beyond its time limit, until the node returns or is removed.
+  // On a machine that is cut off, a run continues beyond its time limit, until the node returns or its machine ends.
   const isBusy = listed.some(({ phase }) => phase !== 'over') || mayRunOutsideSwarm(runs, context);
   // Start no new run right after one was lost: its container may still be stopping, or the controller's last read of
   // the Swarm may still show its node.

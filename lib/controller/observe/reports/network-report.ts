@@ -31,7 +31,7 @@ export function parseLookups(text: string, instanceId: string): string | undefin
 
 export function parseNetworkReport(text: string, instanceId: string): NetworkSeen | undefined {
   return parseOrUndefined(() => {
-    const facts = parseFields(text, instanceId, ['forwarding', 'names', 'space']);
+    const facts = parseFields(text, instanceId, ['forwarding', 'names', 'space', 'growable']);
     const space = facts.optional('space');
     const [lostCount = '', hopelessCount = '', ...rest] = facts.required('forwarding').split(' ');
     if (rest.length > 0) throw new ReportError(`"forwarding" is ${quoteReportValue(facts.required('forwarding'))}`);
@@ -39,18 +39,19 @@ export function parseNetworkReport(text: string, instanceId: string): NetworkSee
       lostEntries: parseWholeNumber('forwarding', lostCount),
       hopelessEntries: parseWholeNumber('forwarding', hopelessCount),
       wrongNames: parseWrongNames(facts.required('names')),
-      ...(space !== undefined && { space: parseSpace(space) }),
+      ...(space !== undefined && { space: parseSpace(space, facts.optional('growable') === 'yes') }),
     };
   });
 }
 
-function parseSpace(value: string): NetworkSeen['space'] {
+function parseSpace(value: string, isGrowable: boolean): NetworkSeen['space'] {
   const [used = '', free = '', rootFree = '', docker, root] = value.split(' ');
   return {
     usedBytes: parseWholeNumber('space', used),
     freeBytes: parseWholeNumber('space', free),
     rootFreeBytes: parseWholeNumber('space', rootFree),
     ...parseFileSystems(docker, root),
+    ...(isGrowable && { isGrowable }),
   };
 }
 

@@ -77,6 +77,7 @@ const HARMLESS_KINDS = [
   'registerManager',
   'removeStrayRules',
   'repairNetwork',
+  'growFileSystem',
   'reserveVolumes',
   'restoreTag',
   'rollBack',

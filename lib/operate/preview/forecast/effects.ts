@@ -76,6 +76,7 @@ const EFFECTS: { readonly [K in Exclude<ActionKind, RecordActionKind | DiskActio
   restartEngine: restart,
   /** The simulated cluster has no connections between tasks, so there is nothing to repair. */
   repairNetwork() {},
+  growFileSystem() {},
   /** The simulated cluster has no load balancer, so the actions on URLs change nothing. */
   openAddress() {},
   guardAddress() {},

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { StartTrial } from '../../../../lib/cluster/seen/service-list.ts';
-import { judgeStartSuspect, needsStartTrial, type StartSuspect, withSilentEngines } from '../../../../lib/cluster/starts/judge.ts';
+import {
+  judgeStartSuspect,
+  needsStartTrial,
+  type StartSuspect,
+  withSilentEngines,
+} from '../../../../lib/cluster/starts/judge.ts';
 
 const FAILURE = { nodeId: 'n1', service: 'api', age: 0, at: 1, runsElsewhere: true, vxlans: [4097] };
 const SUSPECT: StartSuspect = { instanceId: 'i-1', before: undefined, failures: [FAILURE] };

@@ -21,6 +21,8 @@ describe('the clusters that the properties draw', () => {
     const others = [...keysOf(DISK_ACTIONS), 'expireSnapshots', 'prepareOutage', 'recordOutage', 'closeOutage'];
     // `repair/starts.test.ts` has these.
     others.push('recordStartRepair', 'forgetStartRepair');
+    // `test/sim/stories/grown-volumes.test.ts` has this one.
+    others.push('growFileSystem');
     // `test/sim/amis` has this one.
     others.push('recordTrial');
     // `test/sim/stories/ebs-key.test.ts` has these.
