@@ -30,23 +30,31 @@ const RAW_LINE = /^(\S+Z) \S*com\.docker\.swarm\.task\.id=(\w+)\S* ?(.*?)\r?$/s;
 /** The timeouts for reading a task's last lines. Docker needs less than a second, unless the machine is silent. */
 const TASK_TIMES = { seconds: 5, waitSeconds: 30 };
 
-/**
- * Reads the log lines of a service through a manager, oldest first.
- * @param from only lines at or after this time, as in `LogLine.at`, or a duration such as `10m`
- * @param tail at most so many of the newest lines of each task
- * @param seconds how long Docker may take. @default as long as any command
- */
+interface LogRange {
+  /** Only lines at or after this time, as in `LogLine.at`, or a duration such as `10m`. */
+  readonly from?: string | undefined;
+  /** At most so many of the newest lines of each task. */
+  readonly tail?: number;
+  /** How long Docker may take. @default as long as any command */
+  readonly seconds?: number;
+  /** How long the manager's answer may take after Docker's time is over. @default 15 */
+  readonly deliverySeconds?: number;
+}
+
+/** Reads the log lines of a service through a manager, oldest first. */
 export async function readDockerServiceLogs(
   session: ManagerSession,
   service: Pick<ServiceState, 'name' | 'stack' | 'hasTerminal' | 'tasks'>,
-  { from, tail, seconds }: { readonly from?: string | undefined; readonly tail?: number; readonly seconds?: number },
+  { from, tail, seconds, deliverySeconds = 15 }: LogRange,
 ): Promise<LogsRead> {
   const since = from === undefined ? [] : ['--since', from];
   const tailOption = tail === undefined ? [] : ['--tail', `${tail}`];
   // For a service with `tty: true`, Docker only prints raw lines, so the tasks are named afterwards.
   const form = service.hasTerminal ? ['--raw', '--details'] : ['--no-trunc'];
   const words = ['service', 'logs', '--timestamps', ...form, ...since, ...tailOption, service.name];
-  const ended = await runDocker(session, words, { ...(seconds !== undefined && { seconds }) });
+  // A silent machine makes Docker use all its time. The lines of the other machines must still arrive after that.
+  const times = seconds === undefined ? {} : { seconds, waitSeconds: seconds + deliverySeconds };
+  const ended = await runDocker(session, words, times);
   const { exitCode, stdout, stderr } = ended;
   const printed = `${stdout}\n${stderr}`.split('\n');
   const lines = service.hasTerminal ? await parseRawLines(session, service, printed) : printed.flatMap(parseNamedLine);
@@ -54,8 +62,8 @@ export async function readDockerServiceLogs(
   return { lines: sortLogLines(lines), problem, isCut: exitCode === undefined, isTooLong: lacksBeginning(ended) };
 }
 
-/** Each request occupies a manager for seconds, so only this many tasks are asked why a service's logs have timed out. */
-const MAX_SUSPECTED_TASKS = 6;
+/** After a timeout, only this many tasks are asked, because an SSM agent runs only five commands at once. */
+const MAX_SUSPECTED_TASKS = 4;
 
 /**
  * Says which machines keep `docker service logs` waiting, after a read has timed out with these lines. Docker doesn't

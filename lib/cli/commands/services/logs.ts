@@ -41,10 +41,11 @@ const OPTIONS = z.object({
 });
 
 /**
- * The timeout for one read of a service's logs. Docker needs less than a second, so after this time another manager is
- * asked.
+ * The timeout for one read of a service's logs. Docker needs less than a second, unless a machine doesn't answer.
  */
 const LOG_READ_TIMEOUT_SECONDS = 10;
+/** The polls of `--follow` read few lines, and must soon notice a lost manager. */
+const POLL_TIMES = { seconds: 5, deliverySeconds: 8 };
 
 export const logs: CommandDefinition = {
   detail: [
@@ -218,7 +219,7 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
   /** Prints the new lines of one service. @returns whether the list of services must be read again */
   async function printNewLines(service: ServiceState, signal: AbortSignal): Promise<boolean> {
     const position = positions.get(service.name) ?? { from: undefined, seen: new Set<string>() };
-    const range = { from: position.from, seconds: LOG_READ_TIMEOUT_SECONDS };
+    const range = { from: position.from, ...POLL_TIMES };
     const { lines, isCut, problem, isTooLong } = await readDockerServiceLogs(session, service, range);
     if (signal.aborted) return false;
     if (isTooLong) noteTooLong(context, service.name);
