@@ -35,7 +35,9 @@ export function withoutRunsOnEndedManagers(cluster: ClusterWithQuorum, list: Job
     return node?.state === 'down' && hasManagerMachineEnded(cluster, node);
   };
   const runs = list.runs.map((run) =>
-    run.phase === 'cut-off' && hasEnded(run.nodeId) ? ({ ...run, phase: 'over', end: 'lost' } as const) : run,
+    run.phase === 'cut-off' && hasEnded(run.nodeId)
+      ? ({ ...run, phase: 'over', end: 'lost', hasMachineEnded: true } as const)
+      : run,
   );
   return { ...list, runs };
 }

@@ -53,4 +53,6 @@ export interface ListedRun {
   readonly end?: (typeof RUN_ENDS)[number] | undefined;
   readonly endedAt?: Timestamp | undefined;
   readonly exitCode?: number | undefined;
+  /** True if the Swarm still lists the run as `cut-off`, but the controller knows that its machine has ended. */
+  readonly hasMachineEnded?: true;
 }

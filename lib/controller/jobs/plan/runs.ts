@@ -189,5 +189,7 @@ export function planRunRemovals(
     .sort((a, b) => b.due - a.due);
   const failed = entries.find(({ outcome }) => outcome === 'failed' || outcome === 'timed-out');
   const old = isWanted ? ended.slice(JOB_LIMITS.kept).filter(({ due }) => due !== failed?.due) : ended;
-  return old.map(({ name }) => ({ step: 'remove', run: name }));
+  // The managers start no run beside one that the Swarm lists as cut off, so such a run can't be kept.
+  const blocking = ended.filter(({ hasMachineEnded }) => hasMachineEnded);
+  return [...new Set([...blocking, ...old])].map(({ name }) => ({ step: 'remove', run: name }));
 }
