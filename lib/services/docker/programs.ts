@@ -197,7 +197,7 @@ const DATABASES: readonly Program[] = [
   { words: 'mosquitto|emqx', ports: [1883] },
   { words: 'nats', ports: [4222] },
   { words: 'solr|typesense|qdrant|weaviate|milvus|chroma(db)?|couchbase|arangodb|rethinkdb|dynamodb' },
-  { words: 'minio|activemq|zookeeper|temporal(io)?' },
+  { words: 'minio|keydb|activemq|zookeeper|temporal(io)?' },
   { extensions: 'db|sqlite3?|duckdb|mdb|bolt|ldb|sst' }, // Embedded databases, which have no server
   { files: 'acme\\.json' }, // Traefik's certificates
 ];

@@ -76,7 +76,7 @@ SIGNS = {
         "o|next|nuxt|svelte-kit|angular|dist|build|target|obj|run|git|out|bin)_*(/|$)|^/v"
         "ar/lib/(apt|dpkg|rpm|nginx|php|varnish|docker)(/|$)|^/(etc|usr/(local/)?(lib|inc"
         "lude))(/|$)|/nssdb(/|$)|/(celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^"
-        "/]*cache[^/]*\\.\\w+)$|\\.rdb$"
+        "/]*cache[^/]*\\.\\w+)$"
     ),
     "database": (
         "\\.(ibd|wt|aof|rdb|db|sqlite3?|duckdb|mdb|bolt|ldb|sst)$|/(PG_VERSION|ibdata1|Wir"

@@ -272,7 +272,6 @@ describe("impact's search for a task's data", () => {
       'layer/root/.ipython/profile_default/history.sqlite': SQLITE,
       'layer/app/cities.db': SQLITE,
       'image/app/cities.db': SQLITE,
-      'volume/dump.rdb': 'cache',
       [`volume/mnesia/rabbit@${ID.slice(0, 12)}/schema.DAT`]: 'queues',
       'folder/settings.json': '{}',
     };

@@ -60,6 +60,7 @@ async function lookAt(
 }
 
 const DATA = [
+  '/data/dump.rdb',
   '/app/db.sqlite3',
   '/app/.tmp/data.db',
   '/app/media/2026/a.jpg',
@@ -80,7 +81,6 @@ const NO_DATA = [
   '/app/storage/framework/views/abc.php',
   '/app/storage/logs/laravel.log',
   '/app/tmp/storage/a.jpg',
-  '/data/dump.rdb',
   '/root/.pki/nssdb/cert9.db',
   '/var/cache/nginx/files/a',
 ];

@@ -109,13 +109,15 @@ function guardAtDisk(risk: DataRisk, arriving: readonly string[]): DataRisk {
   return path === undefined ? risk : { ...risk, path, place: path, isGuarded: true };
 }
 
+const isSavedByRedis = ({ file }: { readonly file: string }): boolean => /\.(aof|rdb)$/.test(file);
+
 /** Whether a file outside all volumes is data that nothing would create again. */
 function isLastingData({ file, isDatabase }: TaskFile, spec: ServiceSpec, { image }: ContainerSeen): boolean {
   if (!isDatabase) return true;
   // Machines report Traefik's certificates as a database, but Traefik requests lost certificates again.
   if (file.endsWith('/acme.json')) return false;
   const isCache = recogniseKnownImage(imageOf(spec), image)?.isCache === true;
-  return !isCache || file.endsWith('.aof') || containerOf(spec).Hostname !== undefined;
+  return !isCache || isSavedByRedis({ file }) || containerOf(spec).Hostname !== undefined;
 }
 
 /**
@@ -124,8 +126,7 @@ function isLastingData({ file, isDatabase }: TaskFile, spec: ServiceSpec, { imag
  */
 function selectDataBelowDisk(path: string, files: readonly TaskFile[]): readonly TaskFile[] {
   const isRemade = ({ isEarly }: TaskFile) => remadeWhen(path) === 'always' || (isScratch(path) && isEarly);
-  // Redis without `appendonly` is a cache, and writes only this file.
-  return files.filter((one) => !one.file.endsWith('.rdb') && (isDataInAnyFolder(one) || !isRemade(one)));
+  return files.filter((one) => isDataInAnyFolder(one) || !isRemade(one));
 }
 
 function findContainerRisks(
@@ -212,8 +213,7 @@ function findAnonymousVolumeRisks(
   // A cache that stores its data under its host name counts as lasting data if the service has a fixed `hostname`. For
   // example, RabbitMQ then finds its queues again in a new container under Compose.
   const isFoundAgain = byHostName.includes(path) && containerOf(spec).Hostname !== undefined;
-  const isAppending = [...files, ...(unnamed[path] ?? [])].some(({ file }) => file.endsWith('.aof'));
-  const isLasting = hidesDisk || isFoundAgain || isAppending;
+  const isLasting = hidesDisk || isFoundAgain || [...files, ...(unnamed[path] ?? [])].some(isSavedByRedis);
   if (knownImage?.isCache && knownImage.folder === path && !isLasting) return [];
   const isForData = !isScratch(path) && guessFolderContent(path) !== 'settings';
   // If the anonymous volume also holds code, settings or other mounts, a disk for the whole volume is not proposed.

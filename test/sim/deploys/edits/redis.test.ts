@@ -14,7 +14,7 @@ describe('a Redis without a volume in the Compose file', () => {
     assert.equal(databaseOf('redis'), 1);
   });
 
-  it('neither holds nor feels a release of the app if it already runs without a disk', async () => {
+  it('holds only its own restart if it already runs without a disk', async () => {
     const { run, databaseOf, imageOf } = await openCluster();
     const asCache = { deploy: { labels: { 'everswarm.data': 'disposable' } } };
     await run(0, 'deploy shop', shop('app:1', server('redis:7', undefined, asCache)));
@@ -22,5 +22,6 @@ describe('a Redis without a volume in the Compose file', () => {
     const queue = databaseOf('redis');
     await run(0, 'deploy shop', shop('app:2'));
     assert.deepEqual([imageOf('web'), databaseOf('redis')], ['app:2', queue]);
+    assert.match((await run(1, 'restart shop_redis')).said, /dump\.rdb.*volumes keep shop_redis:\/data/);
   });
 });

@@ -61,8 +61,8 @@ const PULLED: Readonly<Record<string, Image>> = {
   'acme/notes:3': { ...NOTES, volumes: ['/srv/data'], data: [`/srv/data/node@${HOST}/notes.db`] },
   'acme/notes:large': { ...NOTES, volumes: ['/srv/data'], isSlow: true },
   'store:1': { volumes: [], command: 'store', data: ['/data/rows.db'], scratch: [] },
-  'redis:7': { volumes: ['/data'], command: 'redis-server', data: [], scratch: ['/data/dump.rdb'] },
-  'acme/cache:7': { volumes: ['/data'], command: 'redis-server', data: [], scratch: ['/data/dump.rdb'] },
+  'redis:7': { volumes: ['/data'], command: 'redis-server', data: ['/data/dump.rdb'], scratch: [] },
+  'acme/cache:7': { volumes: ['/data'], command: 'redis-server', data: ['/data/dump.rdb'], scratch: [] },
   'nginx:1': { volumes: [], command: 'nginx', data: [], scratch: ['/var/cache/nginx/0/1', '/var/log/nginx/error.log'] },
   'acme/proxy:1': { volumes: ['/var/log/proxy'], command: 'proxy', data: [], scratch: ['/var/log/proxy/access.log'] },
 };

@@ -114,14 +114,14 @@ export const SIGNS = {
   version: `/(${DATA_FORMATS.map(({ file }) => file).join('|')})$`,
   /**
    * Matches folders and files that never count as data, such as caches and system folders. A folder named `.tmp` is not
-   * matched, because Strapi keeps its database there. Redis's `dump.rdb` is matched, because it is taken for a cache.
+   * matched, because Strapi keeps its database there.
    */
   scratch: [
     `/(?!\\.tmp(/|$))[._]*(${REGENERATED_FOLDERS})_*(/|$)`,
     SYSTEM_FOLDER,
     '^/(etc|usr/(local/)?(lib|include))(/|$)',
     '/nssdb(/|$)',
-    '/(celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^/]*cache[^/]*\\.\\w+)$|\\.rdb$',
+    '/(celerybeat-schedule[^/]*|\\.coverage[^/]*|Thumbs\\.db|[^/]*cache[^/]*\\.\\w+)$',
   ].join('|'),
   database: `\\.${joinDatabasePatterns('extensions')}$|/${joinDatabasePatterns('files', 'serverFiles')}$`,
   /**

@@ -40,12 +40,8 @@ describe('a path at which a deployment mounts a disk', () => {
     assert.doesNotMatch(problems, /--stdin/);
   });
 
-  it("may lose caches, the assets of a start, and Redis's dump", async () => {
-    const files = [
-      mounted('/var/cache/pages/17'),
-      mounted('/app/static/logo.png', { isEarly: true }),
-      mounted('/data/dump.rdb', { isDatabase: true }),
-    ];
+  it('may lose caches, and the assets of a start', async () => {
+    const files = [mounted('/var/cache/pages/17'), mounted('/app/static/logo.png', { isEarly: true })];
     for (const file of files) assert.equal((await mountDisk(file.folder, file)).problems, '');
   });
 });
