@@ -67,7 +67,7 @@ const FILE = z.strictObject({
           update_config: z
             .strictObject({ order: z.literal('stop-first'), failure_action: z.literal('pause').optional() })
             .optional(),
-          restart_policy: z.strictObject({ condition: z.literal('none') }).optional(),
+          restart_policy: z.strictObject({ condition: z.enum(['none', 'on-failure']) }).optional(),
           resources: z.strictObject({ reservations: z.strictObject({ memory: GIGABYTES }) }).optional(),
           placement: z.strictObject({ constraints: z.array(z.string()).default([]) }).prefault({}),
         })
