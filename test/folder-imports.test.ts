@@ -134,8 +134,10 @@ describe('the folders of the product', () => {
 
   it('let the dashboard only render: it imports nothing that reads or changes a cluster', () => {
     const words = [
+      'lib/base/text/few.ts',
       'lib/base/text/truncate.ts',
       'lib/base/text/words.ts',
+      'lib/controller/loop/events/requested-check.ts',
       'lib/controller/plan/action-table.ts',
       'lib/operate/addresses/in-words.ts',
       'lib/operate/services/in-words.ts',
