@@ -58,6 +58,18 @@ export function isSecretVariable(name: string, value: string): boolean {
   return !value.split(/[\s,]+/).every(isPublic);
 }
 
+/**
+ * Whether a variable holds a password, a key or a token. This is stricter than `isSecretVariable`, which in doubt also
+ * hides settings such as `JAVA_OPTS=-Xmx2g`.
+ */
+export function isCredentialVariable(name: string, value: string): boolean {
+  if (!isSecretVariable(name, value)) return false;
+  if (MENTIONS_SECRET.test(name) || findPasswords(value).length > 0) return true;
+  if (/^--?[a-z]/i.test(value)) return false;
+  const looksRandom = (word: string) => word.length >= MIN_LENGTH.other && /\d/.test(word) && /[a-z]/i.test(word);
+  return value.split(/[^a-z\d]+/i).some(looksRandom) || findTokens(value).length > 0;
+}
+
 /** Finds the passwords in a text: in URLs, and in settings such as `password=…`. */
 export function findPasswords(text: string): readonly string[] {
   const settings = [...text.matchAll(SETTING)]

@@ -1,9 +1,10 @@
 /** The undo of a failed release keeps the secrets that the release has changed, because the old values may be revoked. */
 import { isDeepStrictEqual } from 'node:util';
-import { findPasswords, hasSecretName, isSecretVariable } from '../../compose/leaks/secret-values.ts';
+import { findPasswords, hasSecretName, isCredentialVariable } from '../../compose/leaks/secret-values.ts';
 import { PARTS_FOLDER } from '../../compose/mounts/labels.ts';
 import { CONTAINER, containerOf, fileOf, type ServiceSpec, withValue } from '../../docker/service-spec.ts';
 import { healthCheckOf, TEST } from '../../swarm/specs/check-settings.ts';
+import { splitFiles } from '../../swarm/specs/compare-files.ts';
 
 export interface SpecWithSecrets {
   readonly spec: ServiceSpec;
@@ -15,6 +16,8 @@ type ChangedValue = readonly [former: string, newer: string];
 
 /** Matches an option whose next word is a secret, such as `--requirepass` or `--api-token`. */
 const isSecretOption = (word: string): boolean => word.startsWith('-') && hasSecretName(word);
+
+const SOURCE_CODE = /\.(py|rb|php|[cm]?[jt]sx?|lua|sh|sql|html?)$/i;
 
 /** Returns a service's former spec with the newer values of its secrets. */
 export function withNewerSecrets(former: ServiceSpec, newer: ServiceSpec): SpecWithSecrets {
@@ -35,15 +38,26 @@ export function withNewerSecrets(former: ServiceSpec, newer: ServiceSpec): SpecW
   const Args = withChangedValues(before.Args, after.Args, changed);
   const test = withChangedValues(healthCheckOf(former).Test, healthCheckOf(newer).Test, changed);
 
-  // The parts of a large file belong together, and two versions of the file may have different numbers of parts.
-  const wholeFiles = (after.Secrets ?? []).filter((one) => !fileOf(one).startsWith(PARTS_FOLDER));
-  const Secrets = before.Secrets?.map((one) => wholeFiles.find((other) => fileOf(other) === fileOf(one)) ?? one);
+  const secretFiles = listSecretFiles(newer);
+  const Secrets = before.Secrets?.map((one) => secretFiles.find((other) => fileOf(other) === fileOf(one)) ?? one);
   const files = (Secrets ?? []).filter((one, index) => one.SecretName !== before.Secrets?.[index]?.SecretName);
 
   const kept = [...variables.keys(), ...files.map(fileOf), ...(inCommand.length > 0 ? ['the command'] : [])];
   if (kept.length === 0) return { spec: former, kept };
   const spec = withValue(former, CONTAINER, { ...before, Env, Command, Args, Secrets });
   return { spec: test === undefined ? spec : withValue(spec, TEST, test), kept };
+}
+
+function listSecretFiles(spec: ServiceSpec) {
+  const declared = (containerOf(splitFiles(spec).rest).Secrets ?? []).map(fileOf);
+  return (containerOf(spec).Secrets ?? []).filter((secret) => {
+    const file = fileOf(secret);
+    // The parts of a large file belong together, and two versions of the file may have different numbers of parts.
+    if (file.startsWith(PARTS_FOLDER)) return false;
+    // Mounted code is sent as a Docker secret if it merely has a line such as `token = …`. That code must return with the
+    // other files, or the service would run a mix of two versions.
+    return declared.includes(file) || !SOURCE_CODE.test(file);
+  });
 }
 
 function splitVariable(entry: string): readonly [name: string, value: string] {
@@ -57,7 +71,7 @@ function findChangedVariables(former: readonly string[], newer: readonly string[
     former.map(splitVariable).flatMap(([name, value]) => {
       const newerValue = newerValues.get(name);
       // A secret that has become empty or has vanished was not replaced, and its loss may be why the release has failed.
-      if (!newerValue || !isSecretVariable(name, value)) return [];
+      if (!newerValue || !isCredentialVariable(name, value)) return [];
       return hasOtherSecret(value, newerValue) ? [[name, [value, newerValue]] as const] : [];
     }),
   );
@@ -82,7 +96,10 @@ function findChangedWords(former: readonly string[], newer: readonly string[]): 
   return before.flatMap((value, index) => (value === after[index] ? [] : [[value, after[index] ?? value] as const]));
 }
 
-/** Replaces a secret in a command only if the newer command does so too, because a secret can be any word. */
+/**
+ * Puts the newer secrets into a former command. A secret can be an ordinary word of the command, so it is replaced only if
+ * the newer command has the newer value and lacks the former value.
+ */
 function withChangedValues(
   former: readonly string[] | null | undefined,
   newer: readonly string[] | null | undefined,

@@ -12,6 +12,9 @@ describe('the spec to which an undo returns', () => {
     ['a password in a URL', 'DB_URL=db://app:first-pw@db/x', 'DB_URL=db://app:second-pw@db/x', true],
     ['the host in a URL with a password', 'DB_URL=db://app:first-pw@db/x', 'DB_URL=db://app:first-pw@dv/x', false],
     ['a token that has become empty', 'API_TOKEN=one', 'API_TOKEN=', false],
+    ['a key under a harmless name', 'STRIPE=sk_live_4eC39HqLyjWD', 'STRIPE=sk_live_9xT17BbKwmPQ', true],
+    ['the options of a runtime', 'JAVA_OPTS=-Xms256m -Xmx1024m', 'JAVA_OPTS=-Xms256m -Xmx16m', false],
+    ['a list of features', 'FEATURES=new_checkout,beta_search', 'FEATURES=new_checkout,broken', false],
     ['an ordinary setting', 'WORKERS=4', 'WORKERS=0', false],
   ] as const) {
     it(`has the ${keepsNewer ? 'newer' : 'former'} value of ${what}`, () => {
@@ -26,6 +29,19 @@ describe('the spec to which an undo returns', () => {
     });
     const { Args, Healthcheck } = merge(redis('first-pw', '1gb'), redis('second-pw', '1kb'));
     assert.deepEqual({ Args, Healthcheck }, redis('second-pw', '1gb'));
+  });
+
+  it('has the former content of mounted code that was sent as a secret, but the newer content of a mounted key', () => {
+    const mounting = (version: number) => ({
+      ...specOf({
+        Secrets: ['auth.py', 'tls.key'].map((name) => ({
+          SecretName: `${name}-${version}`,
+          File: { Name: `/app/${name}` },
+        })),
+      }),
+      Labels: { 'everswarm.mount./app': 'files ./app' },
+    });
+    assert.deepEqual(withNewerSecrets(mounting(1), mounting(2)).kept, ['/app/tls.key']);
   });
 
   it('has the newer content of a secret file, and still has a file that the release dropped', () => {
