@@ -35,13 +35,15 @@ describe('a rollback after other events', () => {
     assert.deepEqual([exits, web], [['killed', 1, 0], ['app:2']]);
   });
 
-  it('lets a first start continue after a timeout, and returns the other services', async () => {
-    const { exits, said, web, dataOf } = await story([
-      deploy({ number: 2, hasSearch: true, flaw: 'answers-503' }, '--timeout 20s', { pause: 150 }),
-    ]);
-    assert.deepEqual([exits, web, dataOf('shop_index').imported], [[1], ['app:1'], 'all']);
-    assert.match(said(0), /search stays as it is, because its first start on shop_index has not ended/);
-  });
+  for (const flags of ['--timeout 20s', '--timeout 20s --skip shop_index']) {
+    it(`lets a first start continue after ${flags}, and returns the other services`, async () => {
+      const { exits, said, web, dataOf } = await story([
+        deploy({ number: 2, hasSearch: true, flaw: 'answers-503' }, flags, { pause: 150 }),
+      ]);
+      assert.deepEqual([exits, web, dataOf('shop_index').imported], [[1], ['app:1'], 'all']);
+      assert.match(said(0), /search stays as it is, because its first start on shop_index has not ended/);
+    });
+  }
 
   it('says that a migration runs on, and does not cut it', async () => {
     const long = deploy({ number: 2, flaw: 'migration-is-long' }, '', { overlap: 30 });

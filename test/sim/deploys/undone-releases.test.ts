@@ -51,6 +51,14 @@ describe('the migration of a release that was rolled back', () => {
     assert.deepEqual(world.disks.dataOf('shop_data')?.work, ['app:1', 'app:2']);
   });
 
+  it('is not cancelled once it has started', async () => {
+    const { world, deploy, run } = await openShop();
+    await deploy('2-migration-takes-200s', '--timeout 20s');
+    await run('rollback shop');
+    await world.rest(200);
+    assert.deepEqual(world.disks.dataOf('shop_data')?.work, ['app:1', 'app:2-migration-takes-200s']);
+  });
+
   it('is not repeated by `run`, although a person can still reverse it', async () => {
     const { run, deploy, prepare } = await openShop();
     await deploy('2');

@@ -74,6 +74,14 @@ describe('an update that starts first', () => {
     await run(0, 'deploy shop', file({ READY: '46', CHECK: '20' }));
   });
 
+  it('passes if its machine has seen a good check, although Swarm learns of that late', async () => {
+    const { run, file, world } = await openShop({ interval: '2s' });
+    world.swarm.on('start', (task) => {
+      task.program = { healthyAt: 6, phaseAt: (age) => (age < 20 ? 'starting' : 'running') };
+    });
+    await run(0, 'deploy shop', file({ READY: '6' }));
+  });
+
   it('is rolled back by a repeated command, and by Swarm if no command waits', async () => {
     const { run, file, world, variableOf } = await openShop({ interval: '2s' });
     await run(0, 'deploy shop --no-wait', file({ READY: '9999' }));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { SECOND } from '../../../../lib/base/time.ts';
 import { imageOf } from '../../../../lib/services/docker/service-spec.ts';
+import { MACHINES } from '../model/engines.ts';
 import type { Task } from '../model/task.ts';
 import { openCluster } from './cluster.ts';
 import { compose, type Entries, server, site } from './files.ts';
@@ -203,4 +204,13 @@ describe('an app with a disk', () => {
       assert.equal(said.includes('may have converted the data in shop_files'), !returns, said);
     });
   }
+
+  it('keeps its newer image if no machine could search the disk for a database', async () => {
+    const app = (image: string) => compose({ web: site(image, { volumes: ['files:/srv/files'] }) });
+    const { run, swarm } = await openShop(app(built('')));
+    swarm.statusOf = ({ spec }) => (imageOf(spec).startsWith(built('2')) ? 500 : 200);
+    for (const machine of MACHINES) swarm.engines.silent.add(machine);
+    const { said } = await run(1, DEPLOY, app(built('2')));
+    assert.match(said, /may have converted the data in shop_files/);
+  });
 });

@@ -22,8 +22,14 @@ export function describeFailingChecks(task: Task, now: number): Partial<Containe
   const { Test, ...healthSettings } = containerOf(task.spec).Healthcheck ?? {};
   if (task.phase !== 'starting' || !Test?.length || Test[0] === 'NONE') return {};
   const timeAt = (seconds: number) => new Date(now + (seconds - task.age) * 1000).toISOString();
+  const exitCodeAt = (seconds: number) => (seconds >= (task.program?.healthyAt ?? Infinity) ? 0 : 1);
   const healthChecks = listHealthChecks(task)
     .slice(-5)
-    .map(({ start, end }) => ({ exitCode: 1, output: 'not ready', startedAt: timeAt(start), endedAt: timeAt(end) }));
+    .map(({ start, end }) => ({
+      exitCode: exitCodeAt(start),
+      output: 'not ready',
+      startedAt: timeAt(start),
+      endedAt: timeAt(end),
+    }));
   return { healthCommand: [...Test], healthSettings, healthChecks, startedAt: timeAt(0) };
 }

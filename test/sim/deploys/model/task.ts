@@ -20,6 +20,8 @@ export interface Program {
   readonly unfinished?: 'import' | 'migration' | undefined;
   /** The time that each of its failing health checks takes. @default 0 */
   readonly checkSeconds?: number;
+  /** The age from which its checks pass, while Swarm may still list the task as starting. @default they fail */
+  readonly healthyAt?: number;
   /** The time that it needs after SIGTERM. @default 0 */
   readonly stopSeconds?: number;
 }
