@@ -30,5 +30,5 @@ export interface PlannedDeployment extends PlannedStack {
    * How the URL of each service answered just before the release, by the service's full name: it worked, or failed with
    * this HTTP status. A service is missing if it gave no answer.
    */
-  readonly urlsBefore?: ReadonlyMap<string, 'works' | number>;
+  readonly urlsBefore?: ReadonlyMap<string, 'works' | number> | undefined;
 }

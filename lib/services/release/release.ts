@@ -221,7 +221,7 @@ function adaptOrder({ plan, order, command }: PlanWithoutFiles) {
   return { needs, unchecked: new Set(order?.unchecked) };
 }
 
-type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
+type Planned = Pick<PlannedDeployment, 'plan' | 'ingress' | 'urlsBefore'>;
 
 /**
  * Notes the time at which a command begins to change a stack, from which its timeout counts. It also creates the state
@@ -229,7 +229,7 @@ type Planned = Pick<PlannedDeployment, 'plan' | 'ingress'>;
  */
 export function beginChange(
   deployment: DeployContext,
-  { plan, ingress }: Planned,
+  { plan, ingress, urlsBefore }: Planned,
   { waits, timeout, isStrict }: WaitOptions,
 ) {
   const { clock, operator } = deployment;
@@ -252,7 +252,8 @@ export function beginChange(
     if (!isStrict) operator.timeouts?.restart();
   };
   const time = { limit: waits ? timeout : 0, stopwatch, beginStage };
-  return { plan, ingress, stack, rolledBack, ...time, changed: changes.length > 0, watchOutage, outages, ...progress };
+  const changed = changes.length > 0;
+  return { plan, ingress, urlsBefore, stack, rolledBack, ...time, changed, watchOutage, outages, ...progress };
 }
 
 async function writeInOrder(
@@ -356,7 +357,8 @@ async function wakeControllerIfNeeded(
  */
 export interface ReleasedChange
   extends Omit<FollowOptions, 'only' | 'signal' | 'steer' | 'urlWatch'>,
-    Pick<DeployOutcome, 'plan' | 'ingress' | 'snapshotIds'> {
+    Pick<DeployOutcome, 'plan' | 'ingress' | 'snapshotIds'>,
+    Pick<PlannedDeployment, 'urlsBefore'> {
   readonly rolledBack: ReadonlySet<string>;
   readonly watchOutage: WatchOutage;
   /** The full names of the services that were running before the release, and have now been down for a long time. */

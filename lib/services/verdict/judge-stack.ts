@@ -183,7 +183,7 @@ function measureNewestUptime(services: readonly ServiceState[], now: Timestamp):
  * least `OUTAGE_MS`. If a long-running service has no health check, there is no limit, because nothing shows when that
  * service has finished starting.
  */
-function chooseStartTimeout(plan: StackPlan): Milliseconds {
+export function chooseStartTimeout(plan: StackPlan): Milliseconds {
   const periods = listWrittenServiceChanges(plan).map(({ name, spec = {}, watch }) => {
     if (!staysUp(spec)) return 0;
     if (!hasCheck(spec, plan.evidence?.images.get(name))) return Infinity;

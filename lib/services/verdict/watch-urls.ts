@@ -17,13 +17,13 @@ import type { ReleasedChange } from '../release/release.ts';
 import { isEvidentWorker } from '../rules/requests/servers.ts';
 import { findStandingRelease, numberReleases } from '../swarm/history.ts';
 import { hasCheck, staysUp } from '../swarm/specs/check-settings.ts';
-import type { ServiceState } from '../swarm/stack-state.ts';
+import type { ServiceState, TaskState } from '../swarm/stack-state.ts';
 import { createSiteChecker } from './ask-sites.ts';
 import { checkUrlsAtBalancer } from './check-urls.ts';
 import { ERRORS_MS, hasAppError } from './follow-addresses.ts';
 
 const CHECK_MS = SECOND;
-/** Swarm stops sending requests to an old task within this time, however long the task then takes to end. */
+/** Swarm stops sending new connections to an old task within this time, however long the task then takes to end. */
 const HANDOVER_MS = 4 * SECOND;
 
 function findPlannedSpec(plan: StackPlan, name: string) {
@@ -40,8 +40,8 @@ export function selectServers(plan: StackPlan, services: readonly ServiceState[]
 }
 
 /**
- * Whether a service's errors may only mean that another service is not ready yet. That is a service which has started
- * during this release, and which has a disk or no health check, such as a database that still creates its files.
+ * Whether a service's errors may only mean that another service of this release is not ready yet. That is a migration
+ * that still runs, or a server with a disk or without a health check, such as a database that still creates its files.
  * @param name the full name of the service that answers with errors
  */
 export function mayWaitForOthers(
@@ -49,6 +49,10 @@ export function mayWaitForOthers(
   plan: StackPlan,
   { stack, since }: Pick<StackReading, 'stack' | 'since'>,
 ): boolean {
+  const isUnfinished = ({ wanted, createdAt, state }: TaskState) =>
+    wanted && createdAt >= since && state !== 'complete';
+  if (stack.some(({ runsOnce, mode, tasks }) => (runsOnce || mode === 'job') && tasks.some(isUnfinished))) return true;
+
   // The services of an interrupted release may still be starting, although this command has not started them.
   const followsUnfinished = findStandingRelease(numberReleases(plan.before.kept))?.verdict === 'unknown';
   return selectServers(plan, stack).some((other) => {
@@ -80,7 +84,7 @@ export class EarlyUrlWatch implements UrlWatch {
   }
 
   async check(reading: StackReading, all: readonly AddressedService[]): Promise<'broken' | Milliseconds> {
-    const { plan, changed } = this.#change;
+    const { plan, changed, urlsBefore } = this.#change;
     const { visitorErrors } = this.#deployment;
     const awaited = reading.all.map(({ service }) => service);
     const servers = selectServers(plan, awaited);
@@ -99,11 +103,16 @@ export class EarlyUrlWatch implements UrlWatch {
     if (this.#hasAnswered) return Infinity;
 
     this.#readySince ??= reading.now;
-    const judged = addressed.filter(({ name }) => !mayWaitForOthers(name, plan, reading)).map(({ name }) => name);
+    const hasOldTask = servers.some(({ tasks }) => tasks.some(({ wanted, state }) => !wanted && state === 'running'));
+    // An old task answers on the proxy's open connections until it ends, so the errors may be those of a broken version
+    // that this release replaces.
+    const blamesNewTasks = (name: string) => !hasOldTask || urlsBefore?.get(name) === 'works';
+    const judged = addressed
+      .map(({ name }) => name)
+      .filter((name) => blamesNewTasks(name) && !mayWaitForOthers(name, plan, reading));
     const addresses = await this.#checkWhileFailing(addressed, judged);
     if (this.broken !== undefined) return 'broken';
     const readyFor = reading.now - this.#readySince;
-    const hasOldTask = servers.some(({ tasks }) => tasks.some(({ wanted, state }) => !wanted && state === 'running'));
     const isHandedOver = !hasOldTask || readyFor >= HANDOVER_MS;
     this.#hasAnswered = isHandedOver && addresses.every(({ answers }) => answers);
     return isHandedOver ? Infinity : CHECK_MS;

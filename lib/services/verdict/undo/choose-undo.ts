@@ -3,11 +3,13 @@
  * things worse (Safety 51). Why: docs/decisions/0124-advice-after-a-failed-release.md
  */
 import { shortList } from '../../../base/text/few.ts';
+import type { Milliseconds } from '../../../base/time.ts';
 import { OperateError } from '../../../operate/errors.ts';
 import type { Bundle } from '../../compose/bundle.ts';
 import { startsDatabase } from '../../docker/programs.ts';
 import { imageOf, nameOf, type ServiceSpec, shortName } from '../../docker/service-spec.ts';
 import { replicasOf, withNamedNetworks } from '../../docker/spec-parts.ts';
+import { OUTAGE_MS } from '../../follow/outage.ts';
 import { isRolledBack } from '../../follow/progress.ts';
 import type { KeptPart } from '../../model/failure-report.ts';
 import type { WaitOptions } from '../../model/options.ts';
@@ -26,8 +28,11 @@ import { readStoredReleases } from '../../swarm/manager.ts';
 import { staysUp } from '../../swarm/specs/check-settings.ts';
 import { compareSpecs } from '../../swarm/specs/compare-specs.ts';
 import { runsOnce } from '../../swarm/specs/condition.ts';
+import { hasServerPort, runsDatabaseServer } from '../../swarm/specs/server-evidence.ts';
 import { listServiceChanges } from '../../swarm/write-log.ts';
 import { areMachinesToBlame } from '../advice.ts';
+import { ERRORS_MS } from '../follow-addresses.ts';
+import { chooseStartTimeout } from '../judge-stack.ts';
 import { selectServers } from '../watch-urls.ts';
 import { findConvertedData, type UpdatedService } from './converted-disks.ts';
 import { type FailureState, readFailureState } from './failure-state.ts';
@@ -80,7 +85,12 @@ export async function chooseUndo(
   const ranStep = entries.some(({ write }) => write.kind === 'step');
   const hasMigrated = ranStep || hasWrittenMigration({ whole, newerSpecs, firstRun, isRepeated });
   const awaitsServers = hasMigrated && outcome !== undefined && !isTimeout(failure);
-  const state = await readFailureState(deployment, { ...planned, outcome, wait: awaitsServers ? wait : undefined });
+  const state = await readFailureState(deployment, {
+    ...planned,
+    outcome,
+    wait: awaitsServers ? wait : undefined,
+    recoveryTimeout: chooseRecoveryTimeout(plan, { awaitsServers, hasTimedOut: isTimeout(failure) }),
+  });
   const knowsGoodVersion = chooseRollbackTarget(stored, { stack: plan.stack }) !== undefined;
   const blame = blameRelease(planned, state, { hasTimedOut: isTimeout(failure), knowsGoodVersion });
   if (blame === 'none') return undefined;
@@ -99,7 +109,17 @@ export async function chooseUndo(
   return { scope: scope && { ...scope, stored, hasMigrated: hasMigrated || isRepeated }, kept, state };
 }
 
-/** Decides whether a return would help. It wouldn't if the release is only slow, or if nothing has ever worked. */
+/** A failing URL gets time to recover only where it decides about the undo: after a migration, and after a timeout. */
+function chooseRecoveryTimeout(
+  plan: StackPlan,
+  { awaitsServers, hasTimedOut }: Readonly<Record<'awaitsServers' | 'hasTimedOut', boolean>>,
+): Milliseconds {
+  if (!awaitsServers) return hasTimedOut ? ERRORS_MS : 0;
+  const startTimeout = chooseStartTimeout(plan);
+  return Number.isFinite(startTimeout) ? startTimeout : OUTAGE_MS;
+}
+
+/** Decides whether an undo would help. It wouldn't if the release is only slow, or if nothing has ever worked. */
 function blameRelease(
   planned: UndoableDeployment,
   state: FailureState,
@@ -166,12 +186,18 @@ function keepWorkingServices(
   updated: readonly ChangedService[],
   { services, failed, addresses }: FailureState,
 ): readonly KeptPart[] {
-  const working = updated.filter((one) => !failed.has(one.name) && !isBackAlready(one) && !isOneOff(one));
+  const down = addresses.filter(isUrlDown).map(({ service }) => service);
+  const fails = ({ name }: ChangedService) => failed.has(name) || down.includes(name);
+  const working = updated.filter((one) => !fails(one) && !isBackAlready(one) && !isOneOff(one));
   const answering = addresses.filter(({ answers }) => answers).map(({ service }) => service);
   // If no service with a URL changes, a proxy or a frontend passes the requests on to the services with the new code.
   const changesUrlService = plan.changes.some(({ spec }) => spec !== undefined && hasAddress(spec));
   const innerServers = changesUrlService || answering.length === 0 ? [] : selectServers(plan, services);
-  const sites = [...answering, ...innerServers.map(({ name }) => name)];
+  // If no URL could be checked, nothing would show that the undo has broken a server, so a running server counts as a site.
+  const isApp = ({ newer }: ChangedService) =>
+    newer !== undefined && hasServerPort(newer) && !runsDatabaseServer(newer);
+  const unchecked = answering.length + down.length === 0 ? working.filter(isApp) : [];
+  const sites = [...answering, ...[...innerServers, ...unchecked].map(({ name }) => name)];
   if (!working.some(({ name }) => sites.includes(name))) return [];
   return [{ kind: 'migrated', services: working.map(({ name }) => shortName(name, plan.stack)) }];
 }
@@ -193,7 +219,7 @@ async function keepConvertedServices(
   return (await Promise.all(found)).flat();
 }
 
-/** Gives the returning services their newer secrets, and drops the undo if those that must stay are all that is left. */
+/** Gives the returning services their newer secrets. There is no undo if all changes of the release must stay. */
 function narrowScope(
   { stack, before }: StackPlan,
   facts: {

@@ -51,7 +51,7 @@ const FILE = z.strictObject({
       command: z.array(z.string()).optional(),
       environment: PAIRS,
       healthcheck: z.strictObject({ test: z.array(z.string()), interval: DURATION, start_period: DURATION }).optional(),
-      ports: z.tuple([z.string().regex(/^\d+$/)]).optional(),
+      ports: z.tuple([z.string().regex(/^(\d+:)?\d+$/)]).optional(),
       stop_grace_period: z.literal('10m').optional(),
       /** Docker ignores it. */
       depends_on: z.unknown().optional(),
@@ -125,7 +125,12 @@ export function specsOf(stack: string, compose: string, isInRegistry: (image: st
       ...(deploy.update_config && {
         UpdateConfig: { Order: deploy.update_config.order, FailureAction: deploy.update_config.failure_action },
       }),
-      EndpointSpec: ports ? { Ports: [{ Protocol: 'tcp', TargetPort: Number(ports[0]), PublishMode: 'ingress' }] } : {},
+      EndpointSpec: ports ? { Ports: [parsePort(ports[0])] } : {},
     }),
   );
+}
+
+function parsePort(text: string) {
+  const [TargetPort = 0, PublishedPort] = text.split(':').map(Number).toReversed();
+  return { Protocol: 'tcp', TargetPort, ...(PublishedPort && { PublishedPort }), PublishMode: 'ingress' };
 }
