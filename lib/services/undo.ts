@@ -47,7 +47,7 @@ export function prepareUndo(
 const isExpected = (error: unknown) =>
   error instanceof OperateError || error instanceof SessionError || isAwsError(error);
 
-/** Returns `undefined` after an error of a manager or of AWS, because that must not hide why the deployment has failed. */
+/** Returns `undefined` after an error of a manager or of AWS, which must not hide why the deployment has failed. */
 async function unlessCutOff<T>(work: Promise<T>): Promise<T | undefined> {
   try {
     return await work;

@@ -97,8 +97,8 @@ function findChangedWords(former: readonly string[], newer: readonly string[]): 
 }
 
 /**
- * Puts the newer secrets into a former command. A secret can be an ordinary word of the command, so it is replaced only if
- * the newer command has the newer value and lacks the former value.
+ * Puts the newer secrets into a former command. A secret can be an ordinary word of the command, so it is replaced
+ * only if the newer command has the newer value and lacks the former value.
  */
 function withChangedValues(
   former: readonly string[] | null | undefined,
