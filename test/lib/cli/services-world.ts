@@ -26,7 +26,11 @@ export interface Answers {
     request: Request,
   ): { readonly services: readonly object[]; readonly tasks?: readonly object[] };
   flush?(request: Request): object;
-  docker?(words: readonly string[], input: string): { exitCode: number | null; stdout?: string; stderr?: string };
+  docker?(
+    words: readonly string[],
+    input: string,
+    seconds: number,
+  ): { exitCode: number | null; stdout?: string; stderr?: string };
 }
 
 /** A task as the manager reports it. @param name of its service */
@@ -94,7 +98,8 @@ export async function createServicesWorld(
       }
       case 'docker': {
         const input = Buffer.from(String(request['input']), 'base64').toString();
-        return { stdout: '', stderr: '', ...given.docker(request['words'] as string[], input) };
+        const outcome = given.docker(request['words'] as string[], input, Number(request['seconds']));
+        return { stdout: '', stderr: '', ...outcome };
       }
       default:
         return { removed: [] };

@@ -44,7 +44,7 @@ const OPTIONS = z.object({
  * The timeout for one read of a service's logs. Docker needs less than a second, unless a machine doesn't answer.
  */
 const LOG_READ_TIMEOUT_SECONDS = 10;
-/** The polls of `--follow` read few lines, and must soon notice a lost manager. */
+/** The polls of `--follow` usually read few lines, and must soon notice a lost manager. */
 const POLL_TIMES = { seconds: 5, deliverySeconds: 8 };
 
 export const logs: CommandDefinition = {
@@ -214,14 +214,19 @@ async function followLogs(context: CommandContext, session: ManagerSession, foll
   const hasEnded = (candidate: ServiceState) =>
     chosen.length > 1 && candidate.runOf !== undefined && !isRunUnderWay(candidate);
   const ended = new Set(followed.read.runs.filter(hasEnded).map(({ name }) => name));
+  // Docker searches a task's whole log file in each poll, which takes seconds if that file is large. So a service whose
+  // poll has timed out gets more time from then on. Otherwise, its new lines might never arrive.
+  const slowServices = new Set<string>();
   let { read } = followed;
 
   /** Prints the new lines of one service. @returns whether the list of services must be read again */
   async function printNewLines(service: ServiceState, signal: AbortSignal): Promise<boolean> {
     const position = positions.get(service.name) ?? { from: undefined, seen: new Set<string>() };
-    const range = { from: position.from, ...POLL_TIMES };
+    const times = slowServices.has(service.name) ? { ...POLL_TIMES, seconds: LOG_READ_TIMEOUT_SECONDS } : POLL_TIMES;
+    const range = { from: position.from, ...times };
     const { lines, isCut, problem, isTooLong } = await readDockerServiceLogs(session, service, range);
     if (signal.aborted) return false;
+    if (isCut) slowServices.add(service.name);
     if (isTooLong) noteTooLong(context, service.name);
     printUnseenLines(context, lines, position.seen);
     positions.set(service.name, advanceLogPosition(position, lines, isCut));

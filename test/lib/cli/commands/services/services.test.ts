@@ -255,6 +255,15 @@ describe('everswarm logs', () => {
     assert.deepEqual(it.managers.withKeys().length, 1, 'only the lost manager still has keys');
   });
 
+  it('prints the new lines with --follow although Docker needs eight seconds to find them', async () => {
+    const docker = (words: readonly string[], _input: string, seconds: number) => {
+      if (words.includes('--tail')) return { exitCode: 0, stdout: line(1, 1, 'a') };
+      return seconds < 8 ? { exitCode: null } : { exitCode: 0, stdout: line(2, 1, 'b') };
+    };
+    const { out } = await (await createServicesWorld({ docker })).runFor(25_000, 'logs', 'shop_web', '--follow');
+    assert.equal(out.map((text) => text.at(-1)).join(''), 'ab');
+  });
+
   it('begins a new session each hour of --follow, so that the manager deletes the files of the old one', async () => {
     const it = await createServicesWorld({ docker: () => ({ exitCode: 0, stdout: line(1, 1, 'a') }) });
     const sessions = new Set<string | undefined>();
