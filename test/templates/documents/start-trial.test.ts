@@ -48,9 +48,9 @@ describe('the trial container of a machine (Safety 39)', () => {
 describe('the trial of a machine whose Docker gives no answer (Safety 39)', () => {
   /**
    * @param silent the first word of the request that times out
-   * @param state the state of containerd's thread meanwhile, as in `ps`
+   * @param state the state of the program's thread meanwhile, as in `ps`
    */
-  async function tryWhileSilent(silent: string, state: string) {
+  async function tryWhileSilent(silent: string, state: string, program = 'containerd') {
     await using machine = await StubMachine.create();
     await machine.stub('systemctl', 'echo active');
     await machine.stub('ip', 'exit 0');
@@ -61,7 +61,7 @@ describe('the trial of a machine whose Docker gives no answer (Safety 39)', () =
       'docker',
       `case "$1" in ${silent}) : > calls; ${timeOut} ;; import) cat > /dev/null ;; ps) echo alive; echo ended ;; esac`,
     );
-    await machine.put('processes/7/task/8/stat', `8 (containerd) ${state} 1 7`);
+    await machine.put('processes/7/task/8/stat', `8 (${program}) ${state} 1 7`);
     await machine.put('processes/9/task/9/stat', '9 (java) R 1 9');
     await machine.put('processes/9/cgroup', '0::/system.slice/docker-alive.scope');
     return parseStartTrial((await machine.run(documentScript('demo', 'start-trial', machine.paths))).stdout, ME);
@@ -75,5 +75,11 @@ describe('the trial of a machine whose Docker gives no answer (Safety 39)', () =
   it('has no result if a daemon waits for a processor or a disk', async () => {
     assert.equal((await tryWhileSilent('run', 'R'))?.container, 'unknown');
     assert.equal((await tryWhileSilent('import', 'D'))?.container, 'unknown');
+  });
+
+  it('has no result if the daemons sleep because a program that Docker has started is slow', async () => {
+    for (const program of ['docker-init', 'exe']) {
+      assert.equal((await tryWhileSilent('run', 'D', program))?.container, 'unknown', program);
+    }
   });
 });
