@@ -75,6 +75,13 @@ for (const [role, id] of [
   });
 }
 
+test('resume is refused while a machine is still stopping', async () => {
+  const { operator, cluster } = await createOperateWorld();
+  await pauseController(operator, 'night');
+  cluster.instances = cluster.instances.map((one) => (one.id === instanceId(1) ? { ...one, state: 'stopping' } : one));
+  await assert.rejects(resumeController(operator), { code: 'MachinesStopped' });
+});
+
 test('resume is refused after a poweroff on the machine, but not after a stop by AWS', async () => {
   const { operator, cluster } = await createOperateWorld();
   await pauseController(operator, 'night');

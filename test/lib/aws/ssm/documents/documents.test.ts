@@ -188,6 +188,27 @@ describe('engine-restart', () => {
     assert.ok(!(await made.calls()).some((call) => call.startsWith('systemctl')));
   });
 
+  it('kills containerd before it restarts Docker, but only if Docker does not tell its version', async () => {
+    const listChanges = async (versionExitCode: number) => {
+      await using made = await machine();
+      await made.stub('systemctl', 'exit 0');
+      await made.stub(
+        'curl',
+        `case "$*" in */version) exit ${versionExitCode} ;; */_ping) echo -n OK ;; *) echo i-0000000a ;; esac`,
+      );
+      assert.equal((await run(made, 'engine-restart')).stdout, 'restarted\n');
+      const changes = (await made.calls()).filter((call) => /^systemctl (kill|restart) /.test(call));
+      return changes.map((call) => call.replace(/^systemctl | --\S+/g, ''));
+    };
+    const TIMED_OUT = 28;
+    assert.deepEqual(await listChanges(0), ['restart docker.service']);
+    assert.deepEqual(await listChanges(TIMED_OUT), [
+      'kill containerd.service',
+      'restart containerd.service',
+      'restart docker.service',
+    ]);
+  });
+
   it('has the boot script mount the volume without which systemd starts no engine', async () => {
     await using made = await machine();
     await made.stub(
