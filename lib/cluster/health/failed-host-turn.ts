@@ -57,7 +57,7 @@ export function chooseFailedHostTurn(cluster: Cluster, failures: readonly Manage
 
   // A zone that gives one manager no new machine would probably give none to the next, which EC2 may still recover.
   const failingZones = new Set(absent.filter((one) => !expected.includes(one)).map(({ zone }) => zone));
-  // Two such zones suggest a cause that the third zone has too.
+  // If new machines fail in two zones, the cause probably affects the third zone too, so no manager is terminated.
   if (failingZones.size >= 2) return { kind: 'nobody' };
   const candidates = failures.filter(
     (failure) => canBeReplaced(cluster, failure) && !failingZones.has(failure.machine.instance.zone),

@@ -249,8 +249,8 @@ function listAlternativeNodes(context: DisruptionContext, workloads: WorkloadsSe
 
 /**
  * True if the machine or its replacement will run the service again. That isn't assumed for a machine that can't start
- * tasks, because a repair may not help, and the cause may be on the disk that its replacement gets. A restart does
- * end a hang, and the services that must stay on such a machine have no other cure.
+ * tasks, because a repair may not help, and the cause may be on the disk that its replacement gets. A hanging Docker is
+ * the exception, because a restart ends a hang, and nothing else would help a service that can only run there.
  */
 function returnsToSameMachine(context: DisruptionContext, service: WorkloadSeen): boolean {
   const { cluster, instance, kind, ownNodes } = context;

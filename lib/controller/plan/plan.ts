@@ -154,7 +154,7 @@ function planAll(cluster: Cluster, draft: Draft, realCluster: Cluster): Plan {
   // begin only in an otherwise empty plan, so that no repair waits for them.
   if (!isRecovering) draft.side('backups', () => planPostponedBackupCheck(cluster, draft));
   if (!isRecovering) draft.side('backups', () => planExpiry(cluster, draft));
-  // This step is last, so that a file system that can't grow doesn't keep other work from finding an empty plan.
+  // Some steps above begin only in an empty plan. Growth comes after them, so that a failing growth can't block them.
   if (!isRecovering) growFileSystems(cluster, draft);
   const drafted = draft.side('new AMIs', () => oneMachineOnTrial(cluster, draft.plan())) ?? draft.plan();
   const gated = draft.side('rollouts', () => ROLLOUT_GATES.reduce((decided, gate) => gate(cluster, decided), drafted));

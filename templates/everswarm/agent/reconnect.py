@@ -46,9 +46,10 @@ class Reconnector:
         self.connected_at = 0.0
         self.disconnected_at = 0.0
         self.endpoint: Optional[Endpoint] = None
-        # Both describe the time since the last command.
+        # Each command resets the next two fields, because a command proves that the agent works.
         self.has_lost_connection = False
         self.connected_restarts = 0
+        # All restarts since the machine's boot, which the probe reports.
         self.restarts = 0
 
     def check(self, now: float, has_new_command: bool) -> None:

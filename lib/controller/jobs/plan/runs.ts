@@ -189,7 +189,8 @@ export function planRunRemovals(
     .sort((a, b) => b.due - a.due);
   const failed = entries.find(({ outcome }) => outcome === 'failed' || outcome === 'timed-out');
   const old = isWanted ? ended.slice(JOB_LIMITS.kept).filter(({ due }) => due !== failed?.due) : ended;
-  // The managers start no run beside one that the Swarm lists as cut off, so such a run can't be kept.
+  // A manager refuses to start a new run while the Swarm lists a run of the same job as cut off. So the service of a run
+  // whose machine has ended is removed at once, even if it is the job's newest run.
   const blocking = ended.filter(({ hasMachineEnded }) => hasMachineEnded);
   return [...new Set([...blocking, ...old])].map(({ name }) => ({ step: 'remove', run: name }));
 }

@@ -88,7 +88,8 @@ async function checkChangedZones(
 ): Promise<void> {
   const stack = await readOwnStack(tools.cloudformation, request.StackId);
   const previous = ZONES.safeParse(request.OldResourceProperties).data?.Zones;
-  // A new resource has no previous list. It may follow an earlier version's resources, so the stack's records decide.
+  // A new resource has no previous list of domains. But after an upgrade from 0.7.0, which had one resource for each
+  // domain, the stack already serves domains. So a domain then counts as unchanged if the stack has its DNS records.
   const isUnchanged = (zone: Properties) =>
     previous?.some((other) => isDeepStrictEqual(other, zone)) ??
     zone.Records.every((name) => isRecordOfOthers(stack.records.get(name)));
