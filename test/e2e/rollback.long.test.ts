@@ -37,7 +37,8 @@ describe('failed releases on real engines', {
     await ends(0, 'deploy back -f back.yaml --yes --no-wait', 'bad');
     await untilUpdate('back_check', 'rollback');
     await folder.write('back.yaml', '');
-    const migrations = (await tasksOf('back_migrate')).split('\n').length;
+    const listMigrations = async () => (await tasksOf('back_migrate')).match(/^\S+/gm) ?? ([] as string[]);
+    const migrations = await listMigrations();
 
     await ends(0, 'rollback back --yes');
     assert.deepEqual((await list('service', 'back')).split('\n'), [
@@ -57,7 +58,8 @@ describe('failed releases on real engines', {
       'back_web',
     );
     assert.equal(variables, '[RELEASE=one]');
-    assert.equal((await tasksOf('back_migrate')).split('\n').length, migrations);
+    // Old tasks may be gone, because the controller scales a finished service to 0.
+    assert.deepEqual([...new Set(await listMigrations()).difference(new Set(migrations))], []);
     await ends(0, 'remove back --yes');
     assert.equal(await list('config', 'back'), '');
   });
