@@ -16,7 +16,7 @@ import { askToRun, type FindingStep, SYMPTOM, toSentence } from './finding.ts';
 
 function adviseUndoing(service: string, hasDisk: boolean): string {
   const rollback = `\`everswarm rollback ${formatStackOperand(service)}\``;
-  if (!hasDisk) return `If a release has caused this, undo it with ${rollback}.`;
+  if (!hasDisk) return `If a finished release has caused this, undo it with ${rollback}.`;
   return (
     'If a release has caused this, deploy a corrected version. ' +
     `${rollback} helps only if no new image has converted the service's data.`

@@ -233,7 +233,7 @@ describe('everswarm doctor with services', () => {
       [
         `services     ! warning  web is down for 12 min: ${CRASHES}`,
         "→ Read the service's errors with `everswarm logs web`. " +
-          'If a release has caused this, undo it with `everswarm rollback STACK`.',
+          'If a finished release has caused this, undo it with `everswarm rollback STACK`.',
       ],
     );
   });
