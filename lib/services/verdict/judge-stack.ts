@@ -26,7 +26,7 @@ import { hasServerPort } from '../swarm/specs/server-evidence.ts';
 import { describeRunProgress, type ServiceState, type TaskState } from '../swarm/stack-state.ts';
 import { createSiteChecker } from './ask-sites.ts';
 import { type AddressOutcome, createNotAnsweringError, followAddresses } from './follow-addresses.ts';
-import { EarlyUrlWatch, mayWaitForOthers } from './watch-urls.ts';
+import { EarlyUrlWatch, mayWaitForOthers, runsOnlyNewTasks, selectServers } from './watch-urls.ts';
 import { tellWhatRuns } from './what-runs.ts';
 import { chooseEarlierPages } from './working-pages.ts';
 
@@ -52,7 +52,10 @@ export async function judgeRelease(deployment: DeployContext, released: Released
     };
   }
   const failed = { kind: 'stopped', ...seen, notes: [], isStopping: false } as const;
-  if (outcome.isStopping) {
+  // A worker that takes long to stop is no failure, but it must not hide a new server that answers with errors.
+  const hasBrokenServer =
+    deployment.visitorErrors.isOngoing && selectServers(plan, outcome.services).every(runsOnlyNewTasks);
+  if (outcome.isStopping && !hasBrokenServer) {
     const error = createStillStoppingError(stack, outcome);
     return { ...failed, error, hasOutage: false, down: [], held: stopped?.held, isStopping: true };
   }

@@ -63,7 +63,7 @@ export function mayWaitForOthers(
   });
 }
 
-const runsOnlyNewTasks = ({ running, desired, tasks }: ServiceState): boolean =>
+export const runsOnlyNewTasks = ({ running, desired, tasks }: ServiceState): boolean =>
   running >= desired && !tasks.some(isLeftOver);
 
 export class EarlyUrlWatch implements UrlWatch {

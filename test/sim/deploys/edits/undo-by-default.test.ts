@@ -42,6 +42,14 @@ describe('a version that is healthy for Docker, but answers with errors', () => 
     assert.equal(imageOf('web'), 'app:1');
   });
 
+  it('is undone at the timeout, although only a slow worker has kept the command waiting', async () => {
+    const withWorker = (web: string, worker: string) =>
+      compose({ web: site(web), worker: server(worker, undefined, { stop_grace_period: '10m' }) });
+    const { run, imageOf } = await openShop(withWorker('app:1', 'app:1-stops-slowly'));
+    await run(1, `${DEPLOY} --timeout 45s`, withWorker('app:2-answers-503', 'app:2'));
+    assert.equal(imageOf('web'), 'app:1');
+  });
+
   it('stays with --no-rollback, and the next failure of that kind is not undone either', async () => {
     const { run, imageOf } = await openShop(shop('app:1'));
     const kept = await run(1, `${DEPLOY} --no-rollback`, shop('app:2-answers-500'));
