@@ -167,7 +167,7 @@ describe('a project with production and a recorded staging', () => {
       assert.equal(exit, 1, text);
       assert.ok(advice.includes(`deploy ${words} --cluster demo`), text);
       files.set('compose.yaml', composeAt('4'));
-      for (const line of advice.filter((one) => !one.startsWith('docs')).toReversed()) {
+      for (const line of advice.filter((one) => !one.startsWith('docs'))) {
         assert.match(line, new RegExp(`${stack}.* --cluster demo`));
         await run(line);
       }

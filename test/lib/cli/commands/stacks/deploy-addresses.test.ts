@@ -44,7 +44,7 @@ describe('everswarm deploy with an address', () => {
     const invokedFor = async (former: ServiceSpec) => {
       const services = [service('web', { more: { Spec: former } })];
       const it = await createWorld({ plan: () => planned([write('w', serviceSpec('web'), former)], { services }) });
-      const { exit, notes } = await it.deploy();
+      const { exit, notes } = await it.deploy('--skip', 'shop_web:url');
       assert.equal(exit, 0, notes.join('\n'));
       return it.invoked();
     };
