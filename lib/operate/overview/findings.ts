@@ -19,13 +19,16 @@ export function diagnoseSituation(
   services: ServicesOverview,
 ): readonly ClusterFinding[] {
   const troubled = services.list.flatMap(toDiagnosedService);
+  // A release that explains a service's first outage also explains its relapse, although the views count that anew.
+  const firstSeen = new Map(cluster.records.watch?.services.map(({ name, since }) => [name, since]));
+  const sinceFirstOutage = troubled.map((one) => ({ ...one, since: firstSeen.get(one.name) ?? one.since }));
   const isCurrent = (failure: StackFailure) =>
     failure.services.length > 0 || services.failedDeployments?.some(({ stack }) => stack === failure.stack);
   return diagnoseCluster({
     cluster,
     held: plan.held,
     services: troubled,
-    failedReleases: listStackFailures(stacks, troubled, cluster.now).filter(isCurrent),
+    failedReleases: listStackFailures(stacks, sinceFirstOutage, cluster.now).filter(isCurrent),
     scaledToZero: services.scaledToZero,
     lost: status?.machines?.lost ?? [],
     failedBoots: status?.failedBoots,

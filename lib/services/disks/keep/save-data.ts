@@ -164,6 +164,7 @@ function describeWayBack(save: DataSave, { path, volume, hasUsualName }: SavedFo
       `\`everswarm exec --stdout saved.tar ${namesOf(save).stack}_saved tar c -C /saved .\``
     );
   }
-  if (save.next === undefined) return 'The service gets them back when `everswarm deploy` creates it again';
+  if (save.next === undefined)
+    return `The service gets them back when \`everswarm deploy ${namesOf(save).stack}\` creates it again`;
   return `To give them back to the service, run \`everswarm volumes keep ${shellWord(`${save.service.Name}:${path}`)}\``;
 }
