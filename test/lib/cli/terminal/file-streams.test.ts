@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import { OperateError } from '../../../../lib/operate/errors.ts';
 import type { OperatorStreams } from '../../../../lib/services/swarm/terminal/streams.ts';
-import { createCliWorld } from '../world.ts';
+import { createServicesWorld } from '../services-world.ts';
 
 describe('--stdin and --stdout', () => {
   const folder = mkdtempSync(join(tmpdir(), 'everswarm-files-'));
@@ -22,7 +22,7 @@ describe('--stdin and --stdout', () => {
       await write('errors', Buffer.from('a warning'));
       return await end();
     };
-    const cli = await createCliWorld(undefined, { containers: { execute, runOnce: execute } });
+    const cli = await createServicesWorld({}, { containers: { execute, runOnce: execute } });
     const said = await cli.run(command, '--stdin', from, '--stdout', to, 'shop_db', 'cat');
     assert.deepEqual(readdirSync(folder).sort(), ['dump', 'source']);
     return said;

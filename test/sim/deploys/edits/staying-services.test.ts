@@ -178,20 +178,21 @@ describe('an app that has moved to new disks', () => {
 
 describe('a service that stays in a return', () => {
   const cache = server('redis:7', undefined, { deploy: { labels: { 'everswarm.data': 'disposable' } } });
+  const DROP_CACHE = '--skip shop_unnamed.db.data';
   const before = compose({ web: site('app:1'), db: cache });
   const withDisk = (web: string, more = {}) => compose({ web: site(web), db: server('redis:7', 'queue:/data', more) });
 
   it('leaves the return complete if it has only gained a disk, with the defaults for that', async () => {
     const { run } = await openCluster();
     await run(0, 'deploy shop', before);
-    await run(0, 'deploy shop', withDisk('app:2'));
+    await run(0, `deploy shop ${DROP_CACHE}`, withDisk('app:2'));
     assert.match((await run(0, 'rollback shop')).warnings, /db stays as it is/);
   });
 
   it('has its newer settings named without their values, until the files correct them', async () => {
     const { run } = await openCluster();
     await run(0, 'deploy shop', before);
-    const { said } = await run(1, 'deploy shop --rollback', withDisk(BAD, { environment: { MODE: 'sesame' } }));
+    const { said } = await run(1, `deploy shop ${DROP_CACHE}`, withDisk(BAD, { environment: { MODE: 'sesame' } }));
     assert.match(said, /rollback is incomplete.*db keeps newer settings \(variable MODE\)/);
     assert.doesNotMatch(said, /runs again|sesame/);
     assert.match((await run(3, 'rollback shop -o json')).said, /"settings":\s*\[\s*"variable MODE"/);
