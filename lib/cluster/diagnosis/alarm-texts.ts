@@ -120,7 +120,8 @@ const ALARM_TEXTS: Readonly<Record<AlarmKey, AlarmText>> = {
     what: 'For 5 minutes, a fifth or more of the requests to your services have failed.',
     firstStep: askToRun(
       'everswarm logs',
-      (run) => `${run} shows the errors. If a finished release has caused them, undo it with \`everswarm rollback STACK\`.`,
+      (run) =>
+        `${run} shows the errors. If a finished release has caused them, undo it with \`everswarm rollback STACK\`.`,
     ),
   },
   'certificate-expires': describeExpiringCertificate('one of your domains'),

@@ -19,7 +19,7 @@ export function diagnoseSituation(
   services: ServicesOverview,
 ): readonly ClusterFinding[] {
   const troubled = services.list.flatMap(toDiagnosedService);
-  // A release that explains a service's first outage also explains its relapse, although the views count that anew.
+  // A release that explains a service's first outage also explains its relapse, although the views show a new outage.
   const firstSeen = new Map(cluster.records.watch?.services.map(({ name, since }) => [name, since]));
   const sinceFirstOutage = troubled.map((one) => ({ ...one, since: firstSeen.get(one.name) ?? one.since }));
   const isCurrent = (failure: StackFailure) =>
