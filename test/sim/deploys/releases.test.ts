@@ -36,7 +36,7 @@ describe('a rollback after other events', () => {
   });
 
   for (const flags of ['--timeout 20s', '--timeout 20s --skip shop_index']) {
-    it(`lets a first start continue after ${flags}, and returns the other services`, async () => {
+    it(`lets a first start continue after a timeout, and returns the other services (${flags})`, async () => {
       const { exits, said, web, dataOf } = await story([
         deploy({ number: 2, hasSearch: true, flaw: 'answers-503' }, flags, { pause: 150 }),
       ]);
