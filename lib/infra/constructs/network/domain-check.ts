@@ -49,7 +49,7 @@ export class DomainCheck extends Construct {
     const handler = shared ?? createDomainCheckFunction(this, props, [ingress]);
     const resource = createCustomResource(this, handler, {
       resourceType: 'Custom::EverswarmDomain',
-      // This timeout allows two full attempts for one domain.
+      // CloudFormation waits long enough for the function to check one domain twice.
       serviceTimeout: Duration.minutes(4),
       properties: {
         Domain: domain,

@@ -80,7 +80,10 @@ function namesOf({ service }: DataSave) {
   return { stack, name: shortName(nameOf({ Spec: service }), stack) };
 }
 
-/** Gives each folder a volume. Only the first copy of a path gets its usual name, so that no copy replaces another. */
+/**
+ * Names the volume into which each folder is saved. Further copies of the same folder get other names, so that no copy
+ * overwrites an earlier copy.
+ */
 function nameVolumes(saves: readonly DataSave[], facts: VolumeFacts): readonly NamedSave[] {
   const taken = new Set([...collectVolumesWithData(facts), ...facts.records.keys()]);
   return saves.map((save) => {

@@ -147,7 +147,7 @@ export function adviseAfterUndo(undo: UndoResult, stack: string, started: Starte
 function adviseAnotherRollback(undo: UndoResult, stack: string, started: StartedCode): readonly NextStep[] {
   const rollBack = { kind: 'rollBack', command: `everswarm rollback ${stack}` } as const;
   const restore = offerRestore(undo.offers, started);
-  // If the new image has migrated the data, another rollback fails as this one has.
+  // The undo may have failed because the new image has migrated the data. Repeating it would then fail too.
   const suspectsData = started === 'image' && restore.length > 0 && !isUnfinished(undo);
   return suspectsData ? [{ kind: 'fix' }, rollBack, ...restore] : [...askAboutRestore(undo.offers, started), rollBack];
 }

@@ -109,7 +109,10 @@ export async function chooseUndo(
   return { scope: scope && { ...scope, stored, hasMigrated: hasMigrated || isRepeated }, kept, state };
 }
 
-/** A failing URL gets time to recover only where it decides about the undo: after a migration, and after a timeout. */
+/**
+ * Chooses how long to wait for a failing URL to answer again. `deploy` waits only after a migration or a timeout,
+ * because only then does the URL's answer decide whether the release is undone.
+ */
 function chooseRecoveryTimeout(
   plan: StackPlan,
   { awaitsServers, hasTimedOut }: Readonly<Record<'awaitsServers' | 'hasTimedOut', boolean>>,
