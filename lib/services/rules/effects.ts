@@ -95,6 +95,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   fallbackSecret:     ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
   shellSecret:        ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
   sharedSecret:       ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  sharedRole:         ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
   rejectedLogin:      ['ask',    'warn',   'warn',   'warn',   'warn',   'warn'],
 };
 

@@ -66,6 +66,7 @@ export type AccidentKind =
   | 'fallbackSecret'
   | 'shellSecret'
   | 'sharedSecret'
+  | 'sharedRole'
   | 'rejectedLogin';
 
 export type ObjectionKind =

@@ -22,6 +22,7 @@ import { checkLostUrls } from './accidents/lost-urls.ts';
 import { checkLostValues } from './accidents/lost-values.ts';
 import { checkCommit } from './accidents/older-commit.ts';
 import { checkFileList } from './accidents/other-files.ts';
+import { checkSharedRoles } from './accidents/shared-role.ts';
 import { checkSharedSecrets } from './accidents/shared-secrets.ts';
 import { checkFormerShellSecrets, checkShellValues } from './accidents/shell-values.ts';
 import { checkDataOfRemovedTasks, checkDataOfTasks } from './data/before-task-ends.ts';
@@ -193,6 +194,7 @@ const ACCIDENT_STEPS: readonly ResultStep[] = [
   { checkAll: checkShellValues, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkFormerShellSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkSharedSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkSharedRoles, commands: DEPLOY, stages: UNTIL_APPROVED },
 ];
 
 /**

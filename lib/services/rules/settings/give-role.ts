@@ -1,9 +1,8 @@
-import { PROJECT_LABEL, ROLE_LABEL, SERVES_ROLES_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { ROLE_LABEL, SERVES_ROLES_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { suggest } from '../../../base/text/suggest.ts';
 import { howToServeRoles } from '../../../operate/doctor/services/check-credentials.ts';
 import { asFields } from '../../compose/read/merge.ts';
-import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import { fieldAt, textOf } from '../../compose/values/tree.ts';
 import { networksOf, portsOf, variableOf } from '../../docker/service-spec.ts';
 import type { ServiceProblem } from '../../model/stack-plan.ts';
@@ -13,7 +12,6 @@ import {
   type RoleAccess,
   withRole,
 } from '../../swarm/specs/role-variables.ts';
-import { equalsFallback, isFromShell } from '../accidents/variable-sources.ts';
 import { asLine, asWarning, type Objection } from '../findings.ts';
 import { listEligibleNodes } from '../places.ts';
 import type { PlannedService, RuleContext, ServiceCheck, ServiceRule } from '../rule.ts';
@@ -46,15 +44,14 @@ export const giveRole: ServiceRule = (service, context) => {
   };
 };
 
-/** Checks whether the Compose files undo the effect of a service's role, or share the role by accident. */
+/** Checks whether the Compose files undo the effect of a service's role. */
 export const checkRoleInFiles: ServiceCheck = (service, context) => {
   const role = service.spec.Labels?.[ROLE_LABEL];
   const access = role === undefined ? undefined : context.roles.get(role);
   if (role === undefined || access === undefined) return [];
   const asked = context.asked.find(({ name }) => name === service.name) ?? service;
-  const sharing = isRoleFromShell(service, context) ? [] : warnOfSharedRole(role, context);
   return [
-    ...[...warnOfOverwrittenVariables(asked, access), ...sharing].map((text) => asWarning('ignoredSetting', text)),
+    ...warnOfOverwrittenVariables(asked, access).map((text) => asWarning('ignoredSetting', text)),
     ...findNetworkProblems(service, context).map((problem): Objection => ({ kind: 'mistakeInFiles', problem })),
   ];
 };
@@ -83,43 +80,6 @@ function describeUnknownRole(role: string, { cluster }: RuleContext) {
   const found = `is no role of this cluster${near === undefined ? '' : ` (did you mean \`${near}\`?)`}`;
   const declared = 'a role that you have added to `roles` in swarm.yaml, after `npx cdk deploy`';
   return { found, remedy: known.length === 0 ? declared : `one of ${known.join(', ')}, or ${declared}` };
-}
-
-/**
- * Whether a variable of the shell gives the service another role than the project's files would. A workflow does that to
- * give all previews one role, so sharing that role is no accident.
- */
-function isRoleFromShell({ name }: PlannedService, { results }: RuleContext): boolean {
-  return (results.uses ?? []).some(
-    (use) =>
-      use.service === name && use.path.at(-1) === ROLE_LABEL && isFromShell(use, results) && !equalsFallback(use),
-  );
-}
-
-/**
- * Warns if another stack of this project has the same role. One Compose file serves all environments, so a preview
- * easily gets the role of production.
- */
-function warnOfSharedRole(role: string, { stack, known, results, planned, roles }: RuleContext): readonly string[] {
-  const holders = known.services.filter(({ labels }) => labels[ROLE_LABEL] === role);
-  if (holders.some(({ labels }) => labels[STACK_LABEL] === stack)) return [];
-  const others = holders.flatMap(({ name, labels }) => {
-    const other = labels[STACK_LABEL];
-    const marks = readMarks(labels[PROJECT_LABEL]);
-    const own = results.origin?.marks;
-    const verdict = marks && own && compareMarks(marks, own);
-    const isSame =
-      verdict === 'same' || (verdict !== 'other' && planned.some((one) => name === `${other}_${one.name}`));
-    return isSame ? (other ?? []) : [];
-  });
-  if (others.length === 0) return [];
-  const buckets = [...(roles.get(role)?.buckets.values() ?? [])];
-  const rights =
-    buckets.length === 0 ? 'has the same rights' : `may read and delete the objects in ${buckets.join(' and ')}`;
-  return [
-    `${stack} shares the role ${role} with ${shortList([...new Set(others)])}, so it ${rights}. ` +
-      `For a role of its own, write \`${ROLE_LABEL}: \${ROLE}\` (\`everswarm docs ci\`)`,
-  ];
 }
 
 function warnOfOverwrittenVariables({ name, spec }: PlannedService, access: RoleAccess): readonly string[] {

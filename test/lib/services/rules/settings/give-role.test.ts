@@ -79,14 +79,26 @@ describe('deploy with the label everswarm.role', () => {
     assert.equal((await run({ current: web(), words: ['-o', 'json'] })).exit, 0);
   });
 
-  it('warns when a second stack of the project first gets the role', async () => {
-    const { said } = await run({ holders: ['live_web'] });
-    assert.ok(
-      said.includes(`shares the role shop with live, so it may read and delete the objects in ${BUCKET_NAME}`),
-      said,
-    );
-    for (const holders of [['live_web', 'shop_web'], ['other_api']])
-      assert.doesNotMatch((await run({ holders })).said, /shares/);
+  it('refuses the role of another stack of the project, until --skip names it', async () => {
+    const { exit, said, env } = await run({ holders: ['live_web'] });
+    assert.deepEqual([exit, env], [2, undefined], said);
+    assert.ok(said.includes(`the same role as live: shop, so it may delete the objects in ${BUCKET_NAME}`), said);
+    const words = /add `(--skip \S+)`/.exec(said)[1].split(' ');
+    const agreed = await run({ holders: ['live_web'], words });
+    assert.deepEqual([agreed.exit, agreed.env], [0, OWN], agreed.said);
+  });
+
+  it('accepts a role that the stack has already, or that only another project has', async () => {
+    for (const holders of [['live_web', 'shop_api'], ['other_api']]) {
+      const { exit, said } = await run({ holders });
+      assert.equal(exit, 0, said);
+      assert.doesNotMatch(said, /same role/);
+    }
+  });
+
+  it('rolls back to a role that another stack has', async () => {
+    const { exit, said, env } = await run({ holders: ['live_web'], current: web(), kept: withLabel('shop', OWN) });
+    assert.deepEqual([exit, env], [0, OWN], said);
   });
 
   it('lets stacks share a role that the shell names, but not the default of that variable', async () => {
@@ -97,10 +109,10 @@ describe('deploy with the label everswarm.role', () => {
         compose: compose.replace('VALUE', `\${ROLE:-${role}}`),
       });
       const given = withDefault('shop');
-      assert.doesNotMatch((await run({ ...withDefault('live'), shell: { ROLE: 'shop' } })).said, /shares/, labels);
-      assert.match((await run({ ...given, shell: { ROLE: 'shop' } })).said, /shares/, labels);
-      assert.match((await run({ ...given, shell: { ROLE: '' } })).said, /shares/, labels);
-      assert.match((await run(given)).said, /shares/, labels);
+      assert.equal((await run({ ...withDefault('live'), shell: { ROLE: 'shop' } })).exit, 0, labels);
+      assert.match((await run({ ...given, shell: { ROLE: 'shop' } })).said, /same role/, labels);
+      assert.match((await run({ ...given, shell: { ROLE: '' } })).said, /same role/, labels);
+      assert.match((await run(given)).said, /same role/, labels);
     }
   });
 

@@ -1,0 +1,52 @@
+/** One Compose file serves all environments, so a preview easily gets production's role, and with it the buckets. */
+
+import { PROJECT_LABEL, ROLE_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { shortList } from '../../../base/text/few.ts';
+import { compareMarks, readMarks } from '../../compose/read/origin.ts';
+import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
+import type { PlannedService } from '../rule.ts';
+import { objectToAccident } from './accident.ts';
+import { equalsFallback, isFromShell } from './variable-sources.ts';
+
+/** Objects when a stack first gets a role that another stack of its project has. */
+export const checkSharedRoles: ResultCheck = (state) => {
+  const { stack, planned, roles } = state;
+  const unchosen = planned.filter((service) => !isRoleFromShell(service, state));
+  return [...new Set(unchosen.flatMap(({ spec }) => spec.Labels?.[ROLE_LABEL] ?? []))].flatMap((role) => {
+    const others = findStacksWithRole(role, state);
+    if (others.length === 0 || others.includes(stack)) return [];
+    const buckets = [...(roles.get(role)?.buckets.values() ?? [])];
+    const rights = buckets.length === 0 ? 'has the same rights' : `may delete the objects in ${buckets.join(' and ')}`;
+    return objectToAccident('sharedRole', {
+      found: `${stack} gets the same role as ${shortList(others)}: ${role}, so it ${rights}`,
+      remedy: `a role of its own for ${stack}, with \`${ROLE_LABEL}: \${ROLE}\` (\`everswarm docs ci\`)`,
+      setting: `the role of ${stack}`,
+      skip: `${role}:shared`,
+      when: 'If these stacks should share the role',
+    });
+  });
+};
+
+/**
+ * Whether a variable of the shell gives the service another role than the project's files would. A workflow does that to
+ * give all previews one role, so sharing that role is no accident.
+ */
+function isRoleFromShell({ name }: PlannedService, { results }: PlannedState): boolean {
+  return (results.uses ?? []).some(
+    (use) =>
+      use.service === name && use.path.at(-1) === ROLE_LABEL && isFromShell(use, results) && !equalsFallback(use),
+  );
+}
+
+/** Lists the project's running stacks that have the role. The planned stack is among them if it has the role already. */
+function findStacksWithRole(role: string, { stack, known, results, planned }: PlannedState): readonly string[] {
+  const stacks = known.services.flatMap(({ name, labels }) => {
+    const other = labels[STACK_LABEL];
+    if (other === undefined || labels[ROLE_LABEL] !== role) return [];
+    const marks = readMarks(labels[PROJECT_LABEL]);
+    const relation = marks && results.origin && compareMarks(marks, results.origin.marks);
+    const hasSameService = planned.some((service) => name === `${other}_${service.name}`);
+    return other === stack || relation === 'same' || (relation !== 'other' && hasSameService) ? other : [];
+  });
+  return [...new Set(stacks)];
+}
