@@ -6,6 +6,7 @@ import { SECOND } from '../../../lib/base/time.ts';
 import { judgeServices } from '../../../lib/cluster/services/judge.ts';
 import type { WatchedService } from '../../../lib/cluster/services/records.ts';
 import { parseServiceReport } from '../../../lib/controller/observe/services.ts';
+import { variants } from '../../support/variants.ts';
 
 /** The life of one container. */
 export interface Life {
@@ -90,9 +91,9 @@ for now in given["times"]:
     print_packed("services", [line] if now < given.get("removedAt", 10**9) else [], 10)
 `;
 
-/** Returns the messages of three controllers, which check the service at different seconds of each minute. */
+/** Returns the messages of several controllers, which check the service at different seconds of each minute. */
 export function listMessages(service: InventedService) {
-  const schedules = [3, 23, 48].map((first) =>
+  const schedules = [3, ...variants(23, 48)].map((first) =>
     Array.from({ length: STORY_SECONDS / 60 }, (_, minute) => first + minute * 60),
   );
   const cwd = join(import.meta.dirname, '../../../templates');
