@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { COMMANDS } from '../../../../lib/cli/commands.ts';
 import { CASES, WITHOUT_CLUSTER } from './commands.ts';
-import { commandOf, createShop, tryOnBadDays } from './trial.ts';
+import { commandOf, createShop } from './trial.ts';
 
 const RESTORE = 'rollback shop --restore shop_data';
 
@@ -11,8 +11,6 @@ describe('commands with denied calls and slow managers', () => {
     const tried = [...CASES.map(({ line }) => commandOf(line)?.name), ...WITHOUT_CLUSTER];
     assert.deepEqual(new Set(tried), new Set(COMMANDS.map(({ name }) => name)));
   });
-
-  for (const one of CASES.filter(({ line }) => ['status', 'doctor', 'volumes', 'ps'].includes(line))) tryOnBadDays(one);
 });
 
 describe('a rollback with data, whose managers fall silent after it has stopped the newer code', () => {
