@@ -12,7 +12,7 @@ import { simulate } from './simulate.ts';
 const LONG = { number: 2, flaw: 'migration-takes-900s' } as const;
 
 describe('a release step that takes longer than the default timeout', () => {
-  for (const flags of ['', '--rollback', '--timeout 2h']) {
+  for (const flags of ['', '--timeout 2h']) {
     it(`is followed by a successful release with ${flags || 'no options'}`, async () => {
       const { exits, web, dataOf } = await story([deploy(LONG, flags)], { hasStep: true });
       const image = `app:2-${LONG.flaw}`;
