@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { variants } from '../../../support/variants.ts';
 import { openCluster } from './cluster.ts';
 import { compose, server, site } from './files.ts';
 
@@ -59,7 +60,7 @@ describe('a renamed volume for files that a build makes again', () => {
   const RENAME = `${DEPLOY} --skip shop_old`;
   const UPLOADS = 'uploads:/app/uploads';
 
-  for (const path of ['/app/node_modules', '/usr/local/bundle/', '/data/staticfiles']) {
+  for (const path of ['/app/node_modules', '/usr/local/bundle/', ...variants('/data/staticfiles')]) {
     it(`holds up no return at ${path}, and keeps its disk`, async () => {
       const { run, world, visit, imageOf } = await openCluster();
       await run(0, DEPLOY, shop('app:1', `old:${path}`, UPLOADS));
@@ -103,7 +104,8 @@ describe('a renamed volume for files that a build makes again', () => {
     assert.equal(imageOf('web'), 'app:1');
   });
 
-  for (const path of ['/app/assets', '/app/static', '/app/public', '/app/uploads/vendor', '/app/staticfiles/media']) {
+  const otherFolders = variants('/app/assets', '/app/public', '/app/uploads/vendor', '/app/staticfiles/media');
+  for (const path of ['/app/static', ...otherFolders]) {
     it(`is not one at ${path}, which can hold uploads`, async () => {
       const { run, imageOf } = await openCluster();
       await run(0, DEPLOY, shop('app:1', `old:${path}`));
