@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Task } from '../../../../sim/deploys/model/task.ts';
+import { variants } from '../../../../support/variants.ts';
 import { withAny } from '../../../services/json-paths.ts';
 import { containerFacts, serviceSpec } from '../../../services/samples.ts';
 import { createShopWorld } from './shop-world.ts';
@@ -58,13 +59,22 @@ async function release({ condition, isBad, returnsAt, machine, replicas = 1 }: S
 }
 
 describe('an update whose first task loses power', () => {
-  const orders = [
-    ...[40, 100, Infinity].map((returnsAt) => ({ machine: 'leader', returnsAt }) as const),
-    { machine: 'follower', returnsAt: 40 },
+  const mainOrders = [
+    { machine: 'leader', returnsAt: 40 },
     { machine: 'worker', returnsAt: 100 },
   ] as const;
+  const otherOrders = [
+    { machine: 'leader', returnsAt: 100 },
+    { machine: 'leader', returnsAt: Infinity },
+    { machine: 'follower', returnsAt: 40 },
+  ] as const;
+  // `on-failure` is the harder condition, because a server that exits with 0 then looks like finished work.
+  const scenarios = [
+    ...[...mainOrders, ...otherOrders].map((order) => ({ ...order, condition: 'on-failure' })),
+    ...[...mainOrders, ...variants(...otherOrders)].map((order) => ({ ...order, condition: 'any' })),
+  ];
 
-  for (const scenario of ['on-failure', 'any'].flatMap((condition) => orders.map((one) => ({ ...one, condition })))) {
+  for (const scenario of scenarios) {
     const story = `${scenario.condition}, the ${scenario.machine} returns after ${scenario.returnsAt} s`;
 
     it(`is undone as soon as the next task fails its health check (${story})`, async () => {
