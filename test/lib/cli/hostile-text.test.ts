@@ -5,6 +5,7 @@ import { parse } from 'yaml';
 import { terminate, wholeCluster } from '../../support/cluster.ts';
 import { answered, probeOf } from '../../support/cluster-answers.ts';
 import { hostileText } from '../../support/hostile-text.ts';
+import { sampled } from '../../support/sample.ts';
 import { strangeWorker } from '../../support/strange-nodes.ts';
 import { M1, M2, M3, W1 } from '../controller/plan/planned.ts';
 import { relist } from '../controller/plan/worlds.ts';
@@ -82,7 +83,7 @@ describe('hostile text from machines, AWS and old records', () => {
         const { out, notes } = await (await hostileWorld(text, { columns: 60 })).run(...words);
         for (const line of [...out, ...notes]) assert.doesNotMatch(line, CONTROL);
       }),
-      { numRuns: 200 },
+      { numRuns: sampled(200) },
     );
   });
 
