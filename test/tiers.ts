@@ -22,7 +22,6 @@ export const CI: readonly string[] = [
   // The simulation.
   'test/sim/campaign.long.test.ts',
   'test/sim/isolation/isolation.long.test.ts',
-  'test/sim/quiet/failing-work.long.test.ts',
   'test/sim/quiet/one-day.long.test.ts',
   'test/sim/spending.long.test.ts',
 
@@ -57,6 +56,7 @@ export const CI: readonly string[] = [
   'test/sim/deploys/restore-advice.test.ts',
   'test/sim/deploys/timeouts.test.ts',
   'test/sim/draining.test.ts',
+  'test/sim/quiet/failing-work.test.ts',
   'test/sim/shrink.test.ts',
   'test/sim/timeline.test.ts',
   'test/sim/{adversary,amis,bad-days,capacity,jobs,outages,planted,refresh,replicas,starts,stories,visitors}/**',
