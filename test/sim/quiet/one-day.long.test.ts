@@ -6,17 +6,29 @@ import { variants } from '../../support/variants.ts';
 import { finish } from '../stories/volumes.ts';
 import { QuietCluster } from './quiet-cluster.ts';
 
-for (const machines of [1, ...variants(3)]) {
-  it(`a day without a fault on ${counted(machines, 'machine')} has only these events, and no message`, async () => {
+/**
+ * These hours bring something new: the first job, backup and release, the expiry of a snapshot, the daily backups, and
+ * the rotation of the tokens. The other hours only repeat the hourly work, so a thinner schedule is enough for them.
+ */
+const EVENTFUL_HOURS = [1, 2, 3, 4, 5, 6, 17, 24];
+
+for (const [machines, isThinned] of [[1, true] as const, ...variants([1, false] as const, [3, false] as const)]) {
+  const place = `${counted(machines, 'machine')}${isThinned ? ' with fewer wake-ups' : ''}`;
+  it(`a day without a fault on ${place} has only these events, and no message`, async () => {
     const cluster = await QuietCluster.start(machines);
     const { world, team } = cluster;
     const { outlets, jobs } = world;
     await finish(world, cluster.release(7 * DAY - 5 * HOUR));
-    await cluster.passHours(24);
+    for (let hour = 1; hour <= 24; hour += 1) {
+      const restoreSchedule = isThinned && !EVENTFUL_HOURS.includes(hour) ? cluster.thinSchedule(5) : undefined;
+      await cluster.passHours(1);
+      restoreSchedule?.();
+    }
 
     // Each check of the backups comes an hour after the previous one, plus the wait for the controller's schedule.
     const { 'action checkBackups': checks, ...others } = await cluster.countEvents();
-    assert.ok(checks === 23 || checks === 24, `${checks} checks`);
+    const expectedChecks = isThinned ? [22, 23, 24] : [23, 24];
+    assert.ok(expectedChecks.includes(checks ?? 0), `${checks} checks`);
     assert.deepEqual(others, {
       'action deploy': 2,
       'action expireSnapshots': 1,

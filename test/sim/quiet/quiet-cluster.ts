@@ -53,14 +53,18 @@ export class QuietCluster {
   /**
    * Saves CPU time: while the cluster is whole, only every so many minutes does the schedule wake the controller. Each
    * job's due time is among those minutes.
+   * @returns a function that brings the whole schedule back
    */
-  thinSchedule(minutes: number): void {
+  thinSchedule(minutes: number): () => void {
     const { lambda, clock, store } = this.world;
     const invoke = lambda.invoke.bind(lambda);
     const isSkipped = async () =>
       Math.floor(clock.now() / MINUTE) % minutes !== 0 && (await store.status())?.whole === true;
     lambda.invoke = async (why, attempt) => {
       if (why !== 'schedule' || !(await isSkipped())) invoke(why, attempt);
+    };
+    return () => {
+      lambda.invoke = invoke;
     };
   }
 
