@@ -187,16 +187,18 @@ volumes: { data: }`;
     ['a new image', `web: { image: "nginx:3", restart: always, ${NO_ROOM} }`],
     ['a migration', `web: { image: "nginx:3", ${AFTER_MIGRATION} }\n  migrate: { image: "nginx:3", ${NO_ROOM} }`],
   ]) {
-    it(`offers no restore if ${what} finds no machine`, async () => {
-      const compose = (version: number) => `services:
+    for (const flag of ['--rollback', '--no-rollback']) {
+      it(`offers no restore if ${what} finds no machine, with ${flag}`, async () => {
+        const compose = (version: number) => `services:
   db: { image: "store:1", restart: always, volumes: ["data:/data"] }
   ${version === 3 ? services : 'web: { image: "nginx:1", restart: always }'}
 volumes: { data: }`;
-      const shop = await createShop({ compose });
-      const { exit, text } = await shop.run('deploy shop --timeout 30s');
-      assert.notEqual(exit, 0);
-      assert.equal(shop.world.disks.snapshots.length, 1, text);
-      assert.doesNotMatch(text, /--restore/);
-    });
+        const shop = await createShop({ compose });
+        const { exit, text } = await shop.run(`deploy shop --timeout 30s ${flag}`);
+        assert.notEqual(exit, 0);
+        assert.equal(shop.world.disks.snapshots.length, 1, text);
+        assert.doesNotMatch(text, /--restore/);
+      });
+    }
   }
 });
