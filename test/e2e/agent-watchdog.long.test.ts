@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { renderBoot } from '../../lib/aws/boot/boot.ts';
 import { documentScript } from '../../lib/aws/ssm/documents/documents.ts';
 import { SECOND } from '../../lib/base/time.ts';
+import { parseProbeReport } from '../../lib/controller/observe/reports/probe-report.ts';
 import { FakeRegion } from '../lab/machines/fake-region.ts';
 import { unfitHost } from '../lab/machines/unfit-host.ts';
 import { committed } from '../support/cluster.ts';
@@ -49,6 +50,8 @@ describe('the watchdog of the SSM agent', { skip: await unfitHost(), concurrency
     await sleep(PAST_A_RESTART + 15 * SECOND);
     assert.equal(await inspect(WORKER, 'systemctl is-active everswarm-agent-watchdog'), 'active');
     assert.equal(await inspect(WORKER, LIST_RESTARTS), '');
+    const report = parseProbeReport(await inspect(WORKER, documentScript('demo', 'probe')));
+    assert.deepEqual(Object(report).probe?.watchdog, { state: 'connected', restarts: 0 });
     const watchdog = '$(systemctl show --value --property MainPID everswarm-agent-watchdog)';
     test.diagnostic(await inspect(WORKER, `grep -E '^(VmRSS|RssAnon)' /proc/${watchdog}/status`));
 

@@ -116,7 +116,8 @@ interface Compared {
 const probeOf = (text: string) => Reflect.get(parseProbeReport(text), 'probe');
 const SPACE = ['freeBytes', 'usedBytes', 'rootFreeBytes', 'usedInodes', 'freeInodes'];
 const TIMES = ['clock', 'uptimeSeconds', 'certificateEnds', 'raftAge', 'quietFor', 'changedFor'];
-const OF_PROBES = [...SPACE, ...TIMES, 'bootId', 'version'];
+/** The first probe installs the watchdog, whose state is `starting` until it has seen a connection last two minutes. */
+const OF_PROBES = [...SPACE, ...TIMES, 'bootId', 'version', 'watchdog.state'];
 const COMPARED: readonly Compared[] = [
   { key: 'probe', parse: probeOf, varying: OF_PROBES },
   { key: 'probe', parse: probeOf, varying: OF_PROBES, on: WORKER },
