@@ -71,7 +71,10 @@ describe('an update whose first task loses power', () => {
   // `on-failure` is the harder condition, because a server that exits with 0 then looks like finished work.
   const scenarios = [
     ...[...mainOrders, ...otherOrders].map((order) => ({ ...order, condition: 'on-failure' })),
-    ...[...mainOrders, ...variants(...otherOrders)].map((order) => ({ ...order, condition: 'any' })),
+    ...[...mainOrders, ...otherOrders.flatMap((order) => variants(order))].map((order) => ({
+      ...order,
+      condition: 'any',
+    })),
   ];
 
   for (const scenario of scenarios) {

@@ -83,7 +83,7 @@ describe('deploy with the label everswarm.role', () => {
     const { exit, said, env } = await run({ holders: ['live_web'] });
     assert.deepEqual([exit, env], [2, undefined], said);
     assert.ok(said.includes(`the same role as live: shop, so it may delete the objects in ${BUCKET_NAME}`), said);
-    const words = /add `(--skip \S+)`/.exec(said)[1].split(' ');
+    const words = (/add `(--skip \S+)`/.exec(said)?.[1] ?? assert.fail(said)).split(' ');
     const agreed = await run({ holders: ['live_web'], words });
     assert.deepEqual([agreed.exit, agreed.env], [0, OWN], agreed.said);
   });
