@@ -9,7 +9,7 @@ import { CAMPAIGN_SEEDS, FIRST_SEED_VARIABLE } from './campaign-seeds.ts';
 
 /** `campaign.test.ts` runs the seeds before this one. */
 const FIRST_FIXED = 5;
-/** Each seed costs about 7 CPU seconds, so the further ones are variants. Run them after a change of the controller. */
+/** CI stops at this seed, because each costs about 7 CPU seconds. `npm run test:all -- --slice seeds` runs the rest. */
 const SEEDS_IN_CI = 29;
 const SEEDS = Math.max(SEEDS_IN_CI, ...variants(CAMPAIGN_SEEDS));
 const firstSeed = process.env[FIRST_SEED_VARIABLE];

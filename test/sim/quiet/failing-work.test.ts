@@ -19,7 +19,7 @@ describe('routine work that fails or hangs', () => {
     const { world } = cluster;
     await finish(world, cluster.release(7 * DAY));
     await cluster.rotateTokensHourly();
-    // The work falls due after about an hour. From its first failure on, the controller has its whole schedule again.
+    // Fewer wake-ups shorten the hour before the work is due. After a failure, the controller wakes each minute again.
     cluster.thinSchedule(5);
     isBroken = true;
     if (typeof failing === 'function') failing(world);
