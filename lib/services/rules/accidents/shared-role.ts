@@ -1,11 +1,11 @@
 /** One Compose file serves all environments, so a preview easily gets production's role, and with it the buckets. */
 
-import { PROJECT_LABEL, ROLE_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { ROLE_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
-import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { objectToAccident } from './accident.ts';
+import { isFromProject } from './from-project.ts';
 import { equalsFallback, isFromShell } from './variable-sources.ts';
 
 /** Objects when a stack first gets a role that another stack of its project has. */
@@ -40,13 +40,11 @@ function isRoleFromShell({ name }: PlannedService, { results }: PlannedState): b
 
 /** Lists the project's running stacks that have the role. The planned stack is among them if it has the role already. */
 function findStacksWithRole(role: string, { stack, known, results, planned }: PlannedState): readonly string[] {
-  const stacks = known.services.flatMap(({ name, labels }) => {
-    const other = labels[STACK_LABEL];
-    if (other === undefined || labels[ROLE_LABEL] !== role) return [];
-    const marks = readMarks(labels[PROJECT_LABEL]);
-    const relation = marks && results.origin && compareMarks(marks, results.origin.marks);
-    const hasSameService = planned.some((service) => name === `${other}_${service.name}`);
-    return other === stack || relation === 'same' || (relation !== 'other' && hasSameService) ? other : [];
+  const project = { marks: results.origin?.marks, serviceNames: planned.map(({ name }) => name) };
+  const stacks = known.services.flatMap((service) => {
+    const other = service.labels[STACK_LABEL];
+    if (other === undefined || service.labels[ROLE_LABEL] !== role) return [];
+    return other === stack || isFromProject(service, project) ? other : [];
   });
   return [...new Set(stacks)];
 }

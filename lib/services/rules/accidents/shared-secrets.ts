@@ -1,12 +1,11 @@
 /** A second stack, such as staging, reads the same `.env` as production, unless somebody gives it another file. */
 
-import { PROJECT_LABEL, STACK_LABEL } from '../../../base/names.ts';
+import { STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import { shellWord } from '../../../base/text/shell-words.ts';
 import type { Timestamp } from '../../../base/time.ts';
 import { findPasswords, hasSecretName } from '../../compose/leaks/secret-values.ts';
 import { versionedName } from '../../compose/objects.ts';
-import { compareMarks, readMarks } from '../../compose/read/origin.ts';
 import type { TranslationResults } from '../../compose/results.ts';
 import type { LocalSecrets } from '../../compose/secret-source.ts';
 import { servicesOfTree } from '../../compose/values/tree.ts';
@@ -17,6 +16,7 @@ import type { SwarmInventory } from '../../swarm/answers.ts';
 import { asWarning, type PlanFindings } from '../findings.ts';
 import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
 import { objectToAccident } from './accident.ts';
+import { isFromProject } from './from-project.ts';
 import { isServerSecret, readValuesOfFile } from './variable-sources.ts';
 
 /** Lists the local files of secrets that neither the command nor the stack's own record names. */
@@ -28,12 +28,13 @@ export function listUnnamedFiles({ secrets }: TranslationResults, files: ChosenF
 export function findSiblingStacks({ stack, tree, results = {} }: PlanSource, known: SwarmInventory): readonly string[] {
   const serviceNames = tree === undefined ? [] : servicesOfTree(tree).map(([name]) => name);
   const readsOutsideFile = results.secrets?.local.some(({ key }) => key.startsWith('../')) === true;
-  const stacks = known.services.flatMap(({ name, labels }) => {
-    const [other = stack, marks] = [labels[STACK_LABEL], readMarks(labels[PROJECT_LABEL])];
-    const relation = marks && results.origin && compareMarks(marks, results.origin.marks);
-    // Another project has its own `.env`, so an equal value in there is somebody's choice.
-    const mayShare = relation !== 'other' || readsOutsideFile;
-    const isSibling = relation === 'same' || (mayShare && serviceNames.includes(name.slice(other.length + 1)));
+  const stacks = known.services.flatMap((service) => {
+    const other = service.labels[STACK_LABEL] ?? stack;
+    // Another project has its own `.env`, so an equal value in there is somebody's choice. But it can read the same
+    // file outside its folder.
+    const isSibling =
+      isFromProject(service, { marks: results.origin?.marks, serviceNames }) ||
+      (readsOutsideFile && isFromProject(service, { marks: undefined, serviceNames }));
     return other !== stack && isSibling ? [other] : [];
   });
   return [...new Set(stacks)];
