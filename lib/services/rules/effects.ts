@@ -96,6 +96,7 @@ const EFFECTS: Record<PlanMessageKind, Row<MessageEffect>> & Record<ObjectionKin
   shellSecret:        ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
   sharedSecret:       ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
   sharedRole:         ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
+  otherBucket:        ['ask',    'omit',   'omit',   'omit',   'omit',   'omit'],
   rejectedLogin:      ['ask',    'warn',   'warn',   'warn',   'warn',   'warn'],
 };
 

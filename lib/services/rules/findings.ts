@@ -67,6 +67,7 @@ export type AccidentKind =
   | 'shellSecret'
   | 'sharedSecret'
   | 'sharedRole'
+  | 'otherBucket'
   | 'rejectedLogin';
 
 export type ObjectionKind =

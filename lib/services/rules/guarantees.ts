@@ -21,6 +21,7 @@ import { checkFallbackSecrets } from './accidents/fallback-secrets.ts';
 import { checkLostUrls } from './accidents/lost-urls.ts';
 import { checkLostValues } from './accidents/lost-values.ts';
 import { checkCommit } from './accidents/older-commit.ts';
+import { checkOtherBuckets } from './accidents/other-bucket.ts';
 import { checkFileList } from './accidents/other-files.ts';
 import { checkSharedRoles } from './accidents/shared-role.ts';
 import { checkSharedSecrets } from './accidents/shared-secrets.ts';
@@ -195,6 +196,7 @@ const ACCIDENT_STEPS: readonly ResultStep[] = [
   { checkAll: checkFormerShellSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkSharedSecrets, commands: DEPLOY, stages: UNTIL_APPROVED },
   { checkAll: checkSharedRoles, commands: DEPLOY, stages: UNTIL_APPROVED },
+  { checkAll: checkOtherBuckets, commands: DEPLOY, stages: UNTIL_APPROVED },
 ];
 
 /**

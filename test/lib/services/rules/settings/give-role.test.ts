@@ -139,6 +139,29 @@ describe('deploy with the label everswarm.role', () => {
     assert.doesNotMatch((await run({ spec: withLabel('shop', ['AWS_ACCESS_KEY_ID=']) })).said, /ignore its role/);
   });
 
+  it('refuses to take a running service from the bucket in its files, until --skip names it', async () => {
+    const old = ['BUCKET_UPLOADS=acme-old'];
+    const given = { spec: withLabel('shop', old), current: web({ 'Container.Env': old }) };
+    const { exit, said, env } = await run(given);
+    assert.deepEqual([exit, env], [2, undefined], said);
+    assert.ok(said.includes(`sets BUCKET_UPLOADS to ${BUCKET_NAME}, so the app no longer sees the objects`), said);
+    const words = (/add `(--skip \S+)`/.exec(said)?.[1] ?? assert.fail(said)).split(' ');
+    const agreed = await run({ ...given, words });
+    assert.deepEqual([agreed.exit, agreed.env], [0, OWN], agreed.said);
+  });
+
+  it("accepts the role's bucket if the service has it already, or if the files give up the former one", async () => {
+    const [old, same] = [['BUCKET_UPLOADS=acme-old'], [`BUCKET_UPLOADS=${BUCKET_NAME}`]];
+    for (const given of [
+      { spec: withLabel('shop', same), current: web({ 'Container.Env': same }) },
+      { spec: withLabel('shop', old), current: web({ 'Container.Env': same }) },
+      { spec: withLabel('shop'), current: web({ 'Container.Env': old }) },
+    ]) {
+      const { exit, said, env } = await run(given);
+      assert.deepEqual([exit, env], [0, OWN], said);
+    }
+  });
+
   it('accepts old machines that get no task', async () => {
     const nodes = [node(1, SERVING), node(2, { isActive: false }), node(3, { isReady: false })];
     assert.deepEqual((await run({ nodes })).env, OWN);
