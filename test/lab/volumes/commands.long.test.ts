@@ -343,18 +343,19 @@ describe('everswarm volumes', () => {
   });
 
   it('gives a volume its disk back after cdk destroy and a new deployment', async () => {
-    await withData('last_db', 'last_data');
-    await lab.backUp('last_data');
-    write('last_data', 2);
-    const disk = await diskOf('last_data');
-    assert.match((await lab.destroy())?.['KeptDisks'] ?? '', new RegExp(`last_data \\(${disk}, 10 GiB, \\$0\\.80\\)`));
+    // The stack's output names only the first disks in the alphabet, and the other tests have left dozens.
+    await withData('again_db', 'again_data');
+    await lab.backUp('again_data');
+    write('again_data', 2);
+    const disk = await diskOf('again_data');
+    assert.match((await lab.destroy())?.['KeptDisks'] ?? '', new RegExp(`again_data \\(${disk}, 10 GiB, \\$0\\.80\\)`));
     lab = await createOperatedCluster(lab.world);
-    assert.match((await lab.run('volumes last_data')).text, new RegExp(`last_data ${disk} .* not on record`));
-    await lab.deploy('last_db', MANAGER, 'last_data');
+    assert.match((await lab.run('volumes again_data')).text, new RegExp(`again_data ${disk} .* not on record`));
+    await lab.deploy('again_db', MANAGER, 'again_data');
     await lab.world.clock.advance(60_000);
-    assert.equal(lab.mounted('last_data'), undefined);
-    assert.match(await done('volumes restore last_data'), new RegExp(`gets the disk ${disk}`));
-    assert.deepEqual(place('last_data'), [MANAGER, 2]);
+    assert.equal(lab.mounted('again_data'), undefined);
+    assert.match(await done('volumes restore again_data'), new RegExp(`gets the disk ${disk}`));
+    assert.deepEqual(place('again_data'), [MANAGER, 2]);
   });
 
   it('moves a volume from its backup while its zone is down', async () => {
