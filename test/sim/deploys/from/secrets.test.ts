@@ -211,6 +211,22 @@ secrets: { db: { file: db.secret } }
     await team.run(0, 'deploy');
     assert.match(await team.run(2, 'deploy staging'), /--skip db\.secret:shared/);
   });
+
+  it("from another folder doesn't get the first one's secrets through a file outside that folder", async () => {
+    const compose = (file: string) => `services: { web: { image: "web:1", restart: always, env_file: ${file} } }\n`;
+    using team = await openTeam({
+      'live/compose.yaml': compose('../.env'),
+      'staging/compose.yaml': compose('../.env'),
+      'blog/compose.yaml': compose('.env'),
+      '.gitignore': '.env\n',
+      '.env': 'STRIPE_KEY=k7Qz0vP2mXw9Lr4T\n',
+      'blog/.env': 'STRIPE_KEY=k7Qz0vP2mXw9Lr4T\n',
+    });
+    const from = (name: string) => ({ folder: join(team.folder, name) });
+    await team.run(0, 'deploy shop', from('live'));
+    assert.match(await team.run(2, 'deploy staging', from('staging')), /--skip \.\.\/\.env:shared/);
+    await team.run(0, 'deploy blog', from('blog'));
+  });
 });
 
 describe('a key that is rotated after a rollback', () => {

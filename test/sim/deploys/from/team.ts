@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import * as z from 'zod';
 import type { SecretStore, SecretsRecord } from '../../../../lib/aws/stack-secrets.ts';
+import { SERVES_ROLES_LABEL } from '../../../../lib/base/names.ts';
 import { readIfPresent } from '../../../../lib/base/read-if-present.ts';
 import type { CliWorld } from '../../../../lib/cli/command-context.ts';
 import { runCli } from '../../../../lib/cli/run.ts';
@@ -97,6 +98,14 @@ function planWithObjects(real: (request: Request) => object, request: Request, c
   return { ...plan, writes, known: { ...known, secrets: names, configs: [...known.configs, ...names] } };
 }
 
+/** The model's machines have no engine labels, so `deploy` would take them for too old to serve roles. */
+function withServedRoles(plan: object): object {
+  if (!('facts' in plan)) return plan;
+  const facts = Object(plan.facts);
+  const nodes = facts.nodes?.map((node: object) => ({ ...node, engineLabels: { [SERVES_ROLES_LABEL]: 'true' } }));
+  return { ...plan, facts: { ...facts, nodes } };
+}
+
 function withoutSource(request: Request): Request {
   const stored = { data: String(request['data']) };
   const { subject: _, sourceHash: __, ...about } = JSON.parse(String(request['about']));
@@ -117,13 +126,17 @@ function createMemoryStore(): SecretStore {
   };
 }
 
+const ROLE_TOKEN = 'T0kenT0kenT0ken';
 const START = process.cwd();
 
-/** @param files the first commit, whose `.gitignore` may keep some of them out */
-export async function openTeam(files: Files) {
+/**
+ * @param files the first commit, whose `.gitignore` may keep some of them out
+ * @param cluster a cluster with further settings, such as roles
+ */
+export async function openTeam(files: Files, cluster = wishing()) {
   const project = createGitProject(files);
   const { folder, git, write } = project.linux;
-  const world = new World(await createCliWorld(wishing()), {});
+  const world = new World(await createCliWorld(cluster), {});
   const { swarm } = world;
   const secrets = createMemoryStore();
   const contents = new Map<string, string>();
@@ -160,7 +173,7 @@ export async function openTeam(files: Files) {
       if (request.action === 'begin' && isOld) return real(withoutSource(request));
       const ids = Object.fromEntries([...contents.keys()].map((name) => [name, name]));
       if (request.action === 'previous') return { ...real(request), secrets: ids, configs: ids };
-      return request.action === 'plan' ? planWithObjects(real, request, contents) : real(request);
+      return request.action === 'plan' ? withServedRoles(planWithObjects(real, request, contents)) : real(request);
     };
     const product = (cli: CliWorld, words: readonly string[]) =>
       runCli(
@@ -175,7 +188,7 @@ export async function openTeam(files: Files) {
           marksOf: readOriginMarks,
           commitOf: readProjectCommit,
           readInput: async () => Buffer.from(input),
-          connect: async (place) => ({ ...(await cli.connect(place)), secrets }),
+          connect: async (place) => ({ ...(await cli.connect(place)), secrets, readSecret: async () => ROLE_TOKEN }),
         },
         words[0] === 'ps' ? words.filter((word) => word !== '--yes') : words,
       );
