@@ -2,11 +2,12 @@
 
 import { ROLE_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
+import type { ServiceUse } from '../../compose/results.ts';
 import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { objectToAccident } from './accident.ts';
 import { isFromProject } from './from-project.ts';
-import { equalsFallback, isFromShell } from './variable-sources.ts';
+import { equalsFallback, findFileBehindShell, isFromShell } from './variable-sources.ts';
 
 /** Objects when a stack first gets a role that another stack of its project has. */
 export const checkSharedRoles: ResultCheck = (state) => {
@@ -28,14 +29,25 @@ export const checkSharedRoles: ResultCheck = (state) => {
 };
 
 /**
- * Whether a variable of the shell gives the service another role than the project's files would. A workflow does that to
- * give all previews one role, so sharing that role is no accident.
+ * Whether a variable of the shell chooses the service's role. A workflow does that to give all previews one role,
+ * so sharing that role is no accident.
  */
-function isRoleFromShell({ name }: PlannedService, { results }: PlannedState): boolean {
-  return (results.uses ?? []).some(
-    (use) =>
-      use.service === name && use.path.at(-1) === ROLE_LABEL && isFromShell(use, results) && !equalsFallback(use),
+function isRoleFromShell({ name }: PlannedService, state: PlannedState): boolean {
+  return (state.results.uses ?? []).some(
+    (use) => use.service === name && use.path.at(-1) === ROLE_LABEL && !equalsFallback(use) && isChosen(use, state),
   );
+}
+
+/**
+ * Whether the shell has a value because somebody has set it for this stack. Tools such as direnv export the local
+ * `.env`, which is usually production's, so the shell doesn't overrule what is stored for this very stack. A preview may
+ * repeat a value of the store that it borrows, because no tool exports stored files.
+ */
+function isChosen(use: ServiceUse, { stack, results }: PlannedState): boolean {
+  const { stored, fromStore = [] } = results.secrets ?? {};
+  const behind = findFileBehindShell(use, results);
+  const isStored = behind !== undefined && fromStore.includes(behind.file);
+  return isStored ? stored?.of !== stack && use.value !== undefined : isFromShell(use, results);
 }
 
 /** Lists the project's running stacks that have the role. The planned stack is among them if it has the role already. */

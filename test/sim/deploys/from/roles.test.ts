@@ -63,9 +63,24 @@ describe('a further stack of a project with roles', () => {
     assert.match(await team.run(2, 'deploy pr-1'), SHARES_PRODUCTION);
   });
 
+  it('shares the role of the stack whose secrets it borrows only if the shell names that role', async () => {
+    using team = await deployProduction(BY_VARIABLE);
+    await team.run(0, 'deploy staging');
+    const preview = 'deploy pr-1 --secrets-of staging';
+    assert.match(await team.run(2, preview), /--skip staging:shared/);
+    await team.run(0, preview, { shell: { ROLE: 'staging' } });
+    assert.equal(team.valueOf('pr-1_web', 'S3_BUCKET'), 'bucket-staging');
+  });
+
   it("doesn't get production's role from a shell that only exports the local `.env`, as direnv does", async () => {
     using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
     assert.match(await team.run(2, 'deploy pr-1', { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
+  });
+
+  it("doesn't let the shell replace its own stored role with production's", async () => {
+    using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
+    await team.run(0, 'deploy staging');
+    assert.match(await team.run(2, 'deploy staging', { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
   });
 });
 
