@@ -20,7 +20,9 @@ export const checkSharedRoles: ResultCheck = (state) => {
     const rights = buckets.length === 0 ? 'has the same rights' : `may delete the objects in ${buckets.join(' and ')}`;
     return objectToAccident('sharedRole', {
       found: `${stack} gets the same role as ${shortList(others)}: ${role}, so it ${rights}`,
-      remedy: `a role of its own for ${stack}, with \`${ROLE_LABEL}: \${ROLE}\` (\`everswarm docs ci\`)`,
+      remedy:
+        `a role of its own for ${stack}: write \`${ROLE_LABEL}: \${ROLE}\`, and set ROLE in its \`.env\`, ` +
+        'or in the shell for a preview (`everswarm docs ci`)',
       setting: `the role of ${stack}`,
       skip: `${role}:shared`,
       when: 'If these stacks should share the role',
