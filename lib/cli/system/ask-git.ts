@@ -21,13 +21,12 @@ export type AskGit = (entry: LocalEntry, project: string) => Promise<GitFacts | 
 export function createAskGit(): AskGit {
   const repositories = new Map<string, GitRepository>();
   const ignoredProjects = new Map<string, Promise<boolean>>();
-  const isIgnored = async (project: string) => (await runGit(project, ['check-ignore', './any-project'])) !== undefined;
   return async ({ kind, realPath }, project) => {
     const top = findFolderToAskGit(kind === 'folder' ? realPath : dirname(realPath), project);
     const repository = repositories.getOrInsertComputed(top, openGitRepository);
     const [all, isProjectIgnored] = await Promise.all([
       repository.listTracked(),
-      ignoredProjects.getOrInsertComputed(project, isIgnored),
+      ignoredProjects.getOrInsertComputed(project, ignoresNewFiles),
     ]);
     if (all === undefined) return undefined;
 
@@ -44,6 +43,18 @@ export function createAskGit(): AskGit {
       },
     };
   };
+}
+
+async function ignoresNewFiles(folder: string): Promise<boolean> {
+  return (await runGit(folder, ['check-ignore', './any-project'])) !== undefined;
+}
+
+/**
+ * Whether the folder merely lies in a repository, such as one of dotfiles. A project's own `.gitignore` can ignore all
+ * new files too, but then Git tracks some others.
+ */
+async function isIgnoredProject(folder: string): Promise<boolean> {
+  return (await ignoresNewFiles(folder)) && !(await runGit(folder, ['ls-files']));
 }
 
 /** A Mac's disk may store `ü` as two characters, while Git stores it as one (`core.precomposeUnicode`). */
@@ -70,14 +81,14 @@ function selectBelow<T>(all: ReadonlyMap<string, T>, top: string, kind: LocalEnt
  */
 export async function readOriginMarks(folder: string): Promise<OriginMarks> {
   const lines = async (...words: string[]) => (await runGit(folder, words))?.split('\n').filter(Boolean) ?? [];
-  const [[isShallow, path = ''], remotes, roots, ignored] = await Promise.all([
+  const [[isShallow, path = ''], remotes, roots, isIgnored] = await Promise.all([
     lines('rev-parse', '--is-shallow-repository', '--show-prefix'),
     lines('config', '--get-regexp', '^remote\\..*\\.url$'),
     lines('rev-list', '--max-parents=0', 'HEAD'),
-    lines('check-ignore', './any-project'),
+    isIgnoredProject(folder),
   ]);
   const isEmpty = remotes.length + roots.length === 0;
-  if (isShallow === undefined || isEmpty || ignored.length > 0)
+  if (isShallow === undefined || isEmpty || isIgnored)
     return { computer: shortHash(hostname()), path: shortHash(folder) };
   return {
     path: `/${path}`,
@@ -100,12 +111,12 @@ export function readGitEmail(folder: string, env: NodeJS.ProcessEnv): Promise<st
 
 /** The commit of the project in this folder, with `+` if a file that Git knows has changed since. */
 export async function readProjectCommit(folder: string): Promise<string | undefined> {
-  const [commit, changed, ignored] = await Promise.all([
+  const [commit, changed, isIgnored] = await Promise.all([
     runGit(folder, ['rev-parse', '--verify', '--quiet', '--short=7', 'HEAD']),
     runGit(folder, ['--no-optional-locks', 'status', '--porcelain', '--untracked-files=no']),
-    runGit(folder, ['check-ignore', './any-project']),
+    isIgnoredProject(folder),
   ]);
-  return commit === undefined || ignored !== undefined ? undefined : `${commit.trim()}${changed ? '+' : ''}`;
+  return commit === undefined || isIgnored ? undefined : `${commit.trim()}${changed ? '+' : ''}`;
 }
 
 /** Counts the commits from the checkout to a later commit. An unknown commit or another branch has no count. */

@@ -47,7 +47,8 @@ export class Reader implements AsyncDisposable {
     await this.#write('compose.yaml', this.#file.text);
     await this.#write('.env', `DB_PASSWORD=${password}\n`);
     await this.#write('.gitignore', '*\n!*.yaml\n');
-    await this.type(`git init --quiet && git add --all && ${GIT} commit --quiet --allow-empty --message Change`);
+    // With equal messages, two stories could get the same first commit, and would then be one project.
+    await this.type(`git init --quiet && git add --all && ${GIT} commit --quiet --allow-empty -m ${this.stack}`);
   }
 
   /** Starts a project under Docker Compose, where the pages' `ssh old` and `docker compose` find it. */

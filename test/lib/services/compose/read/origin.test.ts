@@ -5,8 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import * as fc from 'fast-check';
-import { readOriginMarks } from '../../../../../lib/cli/system/ask-git.ts';
+import { readOriginMarks, readProjectCommit } from '../../../../../lib/cli/system/ask-git.ts';
 import { compareMarks, nameOfGitRemote, readMarks } from '../../../../../lib/services/compose/read/origin.ts';
+import { createGitProject } from '../../../../support/git-project.ts';
 
 const PROJECTS = `
 project() {
@@ -43,6 +44,21 @@ describe('the marks of a project', () => {
     for (const name of ['blog', 'blog-ci', 'namesake', 'shop/other'])
       assert.equal(compareMarks(shop, await of(name)), 'other', name);
     assert.equal(compareMarks(await of('plain'), await of('copy')), 'moved');
+  });
+
+  it("come from Git if the project's .gitignore lists only what may be tracked, but not in an ignored folder", async () => {
+    using shop = createGitProject({ '.gitignore': '*\n!*.yaml\n', 'compose.yaml': 'shop', 'ignored/compose.yaml': '' });
+    using blog = createGitProject({ '.gitignore': '*\n!*.yaml\n', 'compose.yaml': 'blog' });
+    const marks = await readOriginMarks(shop.linux.folder);
+    assert.equal(compareMarks(marks, await readOriginMarks(shop.windows.folder)), 'same');
+    assert.equal(compareMarks(marks, await readOriginMarks(blog.linux.folder)), 'other');
+    assert.match(`${await readProjectCommit(shop.linux.folder)}`, /^[0-9a-f]{7}$/);
+
+    const ignored = join(shop.linux.folder, 'ignored');
+    assert.deepEqual(
+      [(await readOriginMarks(ignored)).roots, await readProjectCommit(ignored)],
+      [undefined, undefined],
+    );
   });
 
   it('never have a part of the login in an address', async () => {
