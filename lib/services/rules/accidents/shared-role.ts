@@ -7,12 +7,12 @@ import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { objectToAccident } from './accident.ts';
 import { isFromProject } from './from-project.ts';
-import { equalsFallback, findFileBehindShell, isFromShell } from './variable-sources.ts';
+import { equalsFallback, findFileBehindShell, isFromShell, readValuesOfFile } from './variable-sources.ts';
 
 /** Objects when a stack first gets a role that another stack of its project has. */
 export const checkSharedRoles: ResultCheck = (state) => {
   const { stack, planned, roles } = state;
-  const unchosen = planned.filter((service) => !isRoleFromShell(service, state));
+  const unchosen = planned.filter((service) => !isRoleChosen(service, state));
   return [...new Set(unchosen.flatMap(({ spec }) => spec.Labels?.[ROLE_LABEL] ?? []))].flatMap((role) => {
     const others = findStacksWithRole(role, state);
     if (others.length === 0 || others.includes(stack)) return [];
@@ -31,13 +31,22 @@ export const checkSharedRoles: ResultCheck = (state) => {
 };
 
 /**
- * Whether a variable of the shell chooses the service's role. A workflow does that to give all previews one role,
- * so sharing that role is no accident.
+ * Whether a variable of the shell, or of an env file that is named for this stack, chooses the service's role. A workflow
+ * does that to give all previews one role, so sharing that role is no accident.
  */
-function isRoleFromShell({ name }: PlannedService, state: PlannedState): boolean {
+function isRoleChosen({ name }: PlannedService, state: PlannedState): boolean {
   return (state.results.uses ?? []).some(
-    (use) => use.service === name && use.path.at(-1) === ROLE_LABEL && !equalsFallback(use) && isChosen(use, state),
+    (use) =>
+      use.service === name &&
+      use.path.at(-1) === ROLE_LABEL &&
+      !equalsFallback(use) &&
+      (isChosenInShell(use, state) || isInNamedFile(use, state)),
   );
+}
+
+function isInNamedFile({ name, value }: ServiceUse, { results, settings }: PlannedState): boolean {
+  if (value === undefined || !settings?.files.meansEnvFiles) return false;
+  return (results.secrets?.local ?? []).some((file) => file.isNamed && readValuesOfFile(file).get(name) === value);
 }
 
 /**
@@ -45,7 +54,7 @@ function isRoleFromShell({ name }: PlannedService, state: PlannedState): boolean
  * `.env`, which is usually production's, so the shell doesn't overrule what is stored for this very stack. A preview may
  * repeat a value of the store that it borrows, because no tool exports stored files.
  */
-function isChosen(use: ServiceUse, { stack, results }: PlannedState): boolean {
+function isChosenInShell(use: ServiceUse, { stack, results }: PlannedState): boolean {
   const { stored, fromStore = [] } = results.secrets ?? {};
   const behind = findFileBehindShell(use, results);
   const isStored = behind !== undefined && fromStore.includes(behind.file);

@@ -72,6 +72,15 @@ describe('a further stack of a project with roles', () => {
     assert.equal(team.valueOf('pr-1_web', 'S3_BUCKET'), 'bucket-staging');
   });
 
+  it('shares a role that comes from a file of --env-file, unless that file leaves the default', async () => {
+    using team = await deployProduction(BY_VARIABLE);
+    team.commit('Add previews', { 'preview.env': 'ROLE=preview\n', 'plain.env': 'LEVEL=debug\n' });
+    await team.run(0, 'deploy pr-1 --env-file preview.env');
+    await team.run(0, 'deploy pr-2 --env-file preview.env');
+    assert.equal(team.valueOf('pr-2_web', 'S3_BUCKET'), 'bucket-preview');
+    assert.match(await team.run(2, 'deploy pr-3 --env-file plain.env'), SHARES_PRODUCTION);
+  });
+
   it("doesn't get production's role from a shell that only exports the local `.env`, as direnv does", async () => {
     using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
     assert.match(await team.run(2, 'deploy pr-1', { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
