@@ -136,7 +136,7 @@ describe('what Compose would keep, on real engines', { skip: await unfitHost(), 
     );
     const moved = projectOf('server-main');
     await rename(project.folder, moved.folder);
-    assert.match(await expect(0, moved, 'deploy --dry-run'), /seems to run as server already/);
+    assert.match(await expect(2, moved, 'deploy --dry-run'), /seems to run as server already/);
     await rename(moved.folder, project.folder);
     const withEmptyDisk = compose({ db: { volumes: ['other:/pg'] } }, plain);
     const renamed = await deploy(2, withEmptyDisk, 'deploy --dry-run');
