@@ -138,7 +138,7 @@ describe('what Compose would keep, on real engines', { skip: await unfitHost(), 
     await rename(project.folder, moved.folder);
     assert.match(await expect(2, moved, 'deploy --dry-run'), /seems to run as server already/);
     await rename(moved.folder, project.folder);
-    const withEmptyDisk = compose({ db: { volumes: ['other:/pg'] } }, plain);
+    const withEmptyDisk = compose({ db: { volumes: ['other:/pg'] }, backup }, plain);
     const renamed = await deploy(2, withEmptyDisk, 'deploy --dry-run');
     assert.match(renamed, /would start db without server_store, where pg has its data of \/pg/);
     await deploy(0, compose({ backup }), 'deploy --prune --compose-profile ops');
