@@ -6,7 +6,7 @@ import type { ResultCheck } from '../result/planned-state.ts';
 import { findAskedSpec } from '../rule.ts';
 import { objectToAccident } from './accident.ts';
 
-/** Objects when a role replaces the bucket with which a service runs, although the Compose files still name that bucket. */
+/** Objects when a role replaces the bucket with which a service runs, although the Compose files still name it. */
 export const checkOtherBuckets: ResultCheck = (state) =>
   state.planned.flatMap((service) => {
     const { name, spec, current } = service;

@@ -46,7 +46,7 @@ describe('the marks of a project', () => {
     assert.equal(compareMarks(await of('plain'), await of('copy')), 'moved');
   });
 
-  it("come from Git if the project's .gitignore lists only what may be tracked, but not in an ignored folder", async () => {
+  it('come from Git if .gitignore lists only what may be tracked, but not in an ignored folder', async () => {
     using shop = createGitProject({ '.gitignore': '*\n!*.yaml\n', 'compose.yaml': 'shop', 'ignored/compose.yaml': '' });
     using blog = createGitProject({ '.gitignore': '*\n!*.yaml\n', 'compose.yaml': 'blog' });
     const marks = await readOriginMarks(shop.linux.folder);
