@@ -50,8 +50,8 @@ async function ignoresNewFiles(folder: string): Promise<boolean> {
 }
 
 /**
- * Whether the folder merely lies in a repository, such as one of dotfiles. A project's own `.gitignore` can ignore all
- * new files too, but then Git tracks some others.
+ * Whether the surrounding repository, such as one of dotfiles, ignores the whole project. Git must also track no file
+ * in the folder, because a project's own `.gitignore` may begin with `*` and then list what to track.
  */
 async function isIgnoredProject(folder: string): Promise<boolean> {
   return (await ignoresNewFiles(folder)) && !(await runGit(folder, ['ls-files']));

@@ -3,15 +3,15 @@ import { compareMarks, type OriginMarks, readMarks } from '../../compose/read/or
 import type { SwarmInventory } from '../../swarm/answers.ts';
 
 interface Project {
-  /** @default the project's origin is unknown */
+  /** The Git remotes, first commits and folder that identify the project, or `undefined` to compare only names. */
   readonly marks: OriginMarks | undefined;
   /** The names of the project's services, without a stack's prefix. */
   readonly serviceNames: readonly string[];
 }
 
 /**
- * Whether a running service may come from this project, in whichever stack. If the marks of their origins can't tell,
- * an equal name of the service decides.
+ * Whether a running service of any stack may have been deployed from this project. If the service's project label
+ * doesn't settle that, the service counts when the project has a service with the same name.
  */
 export function isFromProject({ name, labels }: SwarmInventory['services'][number], project: Project): boolean {
   const marks = readMarks(labels[PROJECT_LABEL]);

@@ -1,4 +1,7 @@
-/** A role sets the variables of its buckets, and so can take an app away from the bucket that has its objects. */
+/**
+ * An IAM role of swarm.yaml passes its bucket's name in a variable, which overwrites the value from the Compose files.
+ * An app that gets its first role could therefore switch to an empty bucket.
+ */
 
 import { ROLE_LABEL } from '../../../base/names.ts';
 import { variableOf } from '../../docker/service-spec.ts';
@@ -6,7 +9,7 @@ import type { ResultCheck } from '../result/planned-state.ts';
 import { findAskedSpec } from '../rule.ts';
 import { objectToAccident } from './accident.ts';
 
-/** Objects when a role replaces the bucket with which a service runs, although the Compose files still name it. */
+/** Objects when a role would give a running service another bucket than the one that its Compose files still name. */
 export const checkOtherBuckets: ResultCheck = (state) =>
   state.planned.flatMap((service) => {
     const { name, spec, current } = service;

@@ -50,9 +50,9 @@ function isInNamedFile({ name, value }: ServiceUse, { results, settings }: Plann
 }
 
 /**
- * Whether the shell has a value because somebody has set it for this stack. Tools such as direnv export the local
- * `.env`, which is usually production's, so the shell doesn't overrule what is stored for this very stack. A preview may
- * repeat a value of the store that it borrows, because no tool exports stored files.
+ * Whether somebody has set the role's variable in the shell on purpose. If this stack's own stored secrets have that
+ * variable, the shell doesn't count, because tools such as direnv may have exported production's `.env`. If the stack
+ * borrows another stack's secrets with `--secrets-of`, the shell counts even with the same value as those secrets.
  */
 function isChosenInShell(use: ServiceUse, { stack, results }: PlannedState): boolean {
   const { stored, fromStore = [] } = results.secrets ?? {};

@@ -30,8 +30,8 @@ export function findSiblingStacks({ stack, tree, results = {} }: PlanSource, kno
   const readsOutsideFile = results.secrets?.local.some(({ key }) => key.startsWith('../')) === true;
   const stacks = known.services.flatMap((service) => {
     const other = service.labels[STACK_LABEL] ?? stack;
-    // Another project has its own `.env`, so an equal value in there is somebody's choice. But it can read the same
-    // file outside its folder.
+    // A stack of another project normally doesn't count, because that project has its own `.env`. But two projects can
+    // read the same file outside their folders, such as `../.env`, so an equal service name is then enough.
     const isSibling =
       isFromProject(service, { marks: results.origin?.marks, serviceNames }) ||
       (readsOutsideFile && isFromProject(service, { marks: undefined, serviceNames }));
