@@ -7,6 +7,7 @@ import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { objectToAccident } from './accident.ts';
 import { isFromProject } from './from-project.ts';
+import { isNamedForStack } from './shared-secrets.ts';
 import { equalsFallback, findFileBehindShell, isFromShell, readValuesOfFile } from './variable-sources.ts';
 
 /** Objects when a stack first gets a role that another stack of its project has. */
@@ -45,8 +46,9 @@ function isRoleChosen({ name }: PlannedService, state: PlannedState): boolean {
 }
 
 function isInNamedFile({ name, value }: ServiceUse, { results, settings }: PlannedState): boolean {
-  if (value === undefined || !settings?.files.meansEnvFiles) return false;
-  return (results.secrets?.local ?? []).some((file) => file.isNamed && readValuesOfFile(file).get(name) === value);
+  if (value === undefined || settings === undefined) return false;
+  const named = (results.secrets?.local ?? []).filter((file) => isNamedForStack(file, settings.files));
+  return named.some((file) => readValuesOfFile(file).get(name) === value);
 }
 
 /**
