@@ -18,8 +18,15 @@ export interface Batch {
 /** These tests start other programs and mostly wait for them, so each one gets its own process. */
 const ALONE = /^test\/(bin|e2e|examples|package)\/|\.long\.test\.ts$/;
 
-/** Each folder of these parts has enough tests for a process. */
-const LAYERED = /^test\/lib\/(aws|controller|infra)\//;
+/**
+ * Other files share a process with the first of these folders that they are in. A further process costs a simulation
+ * about seven CPU seconds, for imports and for warming up the compiler, so only large folders stand apart.
+ */
+const FOLDERS = [
+  /^test\/(sim\/deploys|lab\/permissions)(?=\/)/,
+  /^test\/lib\/(aws\/store|controller\/plan|infra\/constructs)(?=\/)/,
+  /^test(\/lib)?\/[^/]+(?=\/)/,
+];
 
 /** Pure functions, syntheses, and Regions on a virtual clock. DynamoDB Local would start too slowly under `nice`. */
 const ONLY_COMPUTES = [
@@ -50,11 +57,7 @@ const SHARED = /\bsharedCluster\('\w+'\)|\bsharedSwarm(?=\()/;
 /** Groups test files into batches, the longest first. `read` returns the source of a file. */
 export function batches(files: readonly string[], read: (file: string) => string): readonly Batch[] {
   const groups = Map.groupBy(files, (file) => {
-    if (!ALONE.test(file))
-      return dirname(file)
-        .split('/')
-        .slice(0, LAYERED.test(file) ? 4 : 3)
-        .join('/');
+    if (!ALONE.test(file)) return FOLDERS.map((folder) => folder.exec(file)?.[0]).find(Boolean) ?? dirname(file);
     return (file.startsWith('test/e2e/') ? SHARED.exec(read(file))?.[0] : undefined) ?? file;
   });
   const rank = (group: readonly string[]): number =>

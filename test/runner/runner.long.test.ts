@@ -179,6 +179,18 @@ describe('the test runner', { concurrency: true }, () => {
     );
   });
 
+  it('gives a large folder a process apart from the small folders beside it', () => {
+    const small = ['test/sim/jobs/a.test.ts', 'test/sim/b.test.ts'];
+    const large = ['test/sim/deploys/a.test.ts', 'test/sim/deploys/edits/b.test.ts'];
+    assert.deepEqual(
+      batches([...small, ...large], () => '').map(({ name, files }) => [name, files]),
+      [
+        ['test/sim', small],
+        ['test/sim/deploys', large],
+      ],
+    );
+  });
+
   for (const { waiting, ...computer } of [
     { cores: 1, memoryGiB: 4, waiting: 3 },
     { cores: 2, memoryGiB: 64, waiting: 3 },
