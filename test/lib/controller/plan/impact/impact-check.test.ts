@@ -380,6 +380,15 @@ describe('data that is in no named volume', () => {
     assert.equal(judgeData({ taskData }, terminate(W1), { runsOn: [] }), 'allowed');
   });
 
+  it('keeps a machine with a stopped container while `volumes keep` has stopped the service', () => {
+    const taskData = [{ ...UPLOAD, stoppedContainer: 'c0ffeec0ffee' }];
+    // The next task first waits for the previous one's end, and then for its disk.
+    for (const waiting of [{ update: 'running' }, { unplaced: 1 }] as const) {
+      const movement = { ...workload([W1]).movement, ...waiting };
+      assert.match(judgeData({ taskData }, terminate(W1), { runsOn: [], movement }), /docker cp c0ffeec0ffee:/);
+    }
+  });
+
   it('is unknown while a search is unfinished', () => {
     assert.equal(judgeData({ isUnfinished: true }, terminate(W1)), 'waits');
   });
