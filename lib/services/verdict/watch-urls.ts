@@ -128,19 +128,18 @@ export class EarlyUrlWatch implements UrlWatch {
     const { about } = this.#deployment;
     if (about?.from === undefined || about.command === 'undo') return [];
     return listWrittenServiceChanges(this.#change.plan)
-      .filter(({ spec }) => servers.some(({ name }) => name === spec?.Name))
-      .map(({ name }) => name);
+      .flatMap(({ spec }) => spec?.Name ?? [])
+      .filter((written) => servers.some(({ name }) => name === written));
   }
 
   /** Tells the person that visitors get the old pages again, because the rollback still watches the tasks for a while. */
   #tellReturn(returning: readonly string[], addresses: readonly FollowedAddress[]): void {
-    const urls = addresses.flatMap(({ isChecked, isVisited, urls }) =>
-      isChecked || isVisited ? urls.slice(0, 1) : [],
-    );
-    if (returning.length === 0 || urls.length === 0) return;
-    this.#deployment.person.tell(
-      `The previous version of ${shortList(returning)} is back at ${shortList(urls)}. Checking that it stays up.`,
-    );
+    const seen = addresses.filter(({ isChecked, isVisited, urls }) => (isChecked || isVisited) && urls.length > 0);
+    const back = seen.filter(({ service }) => returning.includes(service));
+    if (back.length === 0) return;
+    const names = shortList(back.map(({ service }) => shortName(service, this.#change.plan.stack)));
+    const urls = shortList(back.flatMap(({ urls }) => urls.slice(0, 1)));
+    this.#deployment.person.tell(`The previous version of ${names} is back at ${urls}. Checking that it stays up.`);
   }
 
   /** Checks the URLs again and again, as long as one of the `judged` services answers each check with an error. */

@@ -44,6 +44,13 @@ describe('`rollback`', () => {
       assert.match(said, /The previous version of web is back at https:\/\/shop\.example\.com\/\. .*shop runs after/);
     });
   }
+
+  it("doesn't say that a service without a URL is back at another service's URL", async () => {
+    const { run } = await openCluster();
+    for (const image of ['app:1', 'app:2'])
+      await run(0, 'deploy shop', compose({ web: site('app:1'), api: server(image) }));
+    assert.doesNotMatch((await run(0, 'rollback shop')).said, /is back at/);
+  });
 });
 
 describe('a failed release', () => {
