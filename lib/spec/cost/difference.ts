@@ -3,6 +3,7 @@ import { machineCount, maxMachineCount } from '../groups/groups.ts';
 import { backupOf } from '../settings/backup.ts';
 import type { ClusterSpec } from '../spec.ts';
 import { estimateCost } from './estimate.ts';
+import { rootVolumeOfImage } from './machine-items.ts';
 import type { OwnPrices } from './prices.ts';
 
 /** What a cluster costs before and after a change, in US dollars a month. */
@@ -23,9 +24,19 @@ export interface CostDifference {
  */
 export function costDifference(from: ClusterSpec, to: ClusterSpec, ownPrices: OwnPrices): CostDifference | undefined {
   if (isDeepStrictEqual(pickPricedSettings(from), pickPricedSettings(to))) return undefined;
-  const [before, after] = [estimateCost(from, ownPrices), estimateCost(to, ownPrices)];
+  const [before, after] = [estimateCost(withComparableImages(from, to), ownPrices), estimateCost(to, ownPrices)];
   if (before.month === after.month && before.atMost === after.atMost) return undefined;
   return { before: before.month, after: after.month, atMost: after.atMost };
+}
+
+/** An estimate leaves out the root volume of a user's own AMI, so a change to or from one must not look like a saving. */
+function withComparableImages(from: ClusterSpec, to: ClusterSpec): ClusterSpec {
+  const groups = Object.entries(from.groups).map(([name, group]) => {
+    const next = to.groups[name] ?? group;
+    const isComparable = [group, next].every((one) => rootVolumeOfImage(one) !== undefined);
+    return [name, isComparable ? group : { ...group, ami: next.ami }] as const;
+  });
+  return { ...from, groups: Object.fromEntries(groups) };
 }
 
 /** Picks the settings of `swarm.yaml` that affect the cluster's cost, so that two versions can be compared. */

@@ -111,6 +111,18 @@ describe('the difference between two specs', () => {
     assert.equal(((difference?.after ?? 0) - (difference?.before ?? 0)).toFixed(2), '36.63');
   });
 
+  it("is none for a change to or from an AMI whose size only EC2 knows, but counts a named AMI's size", () => {
+    const withAmi = (ami: string) => specOf(`allocation: { logicalIds: [10.42.0.20] }, ami: ${ami}`);
+    const [own, large, small] = [
+      withAmi('{ parameter: /my/ami, docker: install }'),
+      withAmi('ecs-optimized'),
+      withAmi('debian-12'),
+    ];
+    assert.deepEqual([costDifference(large, own, NONE), costDifference(own, large, NONE)], [undefined, undefined]);
+    const difference = costDifference(small, large, NONE);
+    assert.equal(((difference?.after ?? 0) - (difference?.before ?? 0)).toFixed(2), '1.76');
+  });
+
   it('needs no prices if nothing with a price changes', () => {
     const unknown = 'allocation: { size: 1 }, instanceType: x9z.large';
     assert.equal(costDifference(specOf(unknown), specOf(`${unknown}, labels: { disk: ssd }`), NONE), undefined);
