@@ -106,9 +106,7 @@ export class AddressCloser {
       const leaking = running.find(
         ({ id, spec }) => findLeakingRules(balancer.value, id, readServiceAccess(spec)).length > 0,
       );
-      return (
-        leaking && `the load balancer still lets requests without a key or an allowed IP address reach ${leaking.name}`
-      );
+      return leaking && `the load balancer still lets in visitors that the labels of ${leaking.name} exclude`;
     });
     return changed.length > 0;
   }

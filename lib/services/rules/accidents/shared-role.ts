@@ -22,8 +22,8 @@ export const checkSharedRoles: ResultCheck = (state) => {
     return objectToAccident('sharedRole', {
       found: `${stack} gets the same role as ${shortList(others)}: ${role}, so it ${rights}`,
       remedy:
-        `a role of its own for ${stack}: write \`${ROLE_LABEL}: \${ROLE}\`, and set ROLE in its \`.env\`, ` +
-        'or in the shell for a preview (`everswarm docs ci`)',
+        `a role of its own for ${stack}: write \`${ROLE_LABEL}: \${ROLE}\`, and give ROLE another value for it. ` +
+        'Previews may share a role that comes from the shell or from `--env-file` (`everswarm docs ci`)',
       setting: `the role of ${stack}`,
       skip: `${role}:shared`,
       when: 'If these stacks should share the role',
