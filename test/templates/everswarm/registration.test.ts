@@ -90,7 +90,7 @@ function answersFor(given: Situation, query: URLSearchParams): Record<string, un
         Status: { State: given.state },
         Spec: template,
       },
-      ...given.otherTasks,
+      ...given.otherTasks.map((task) => ({ ...task, CreatedAt: minutesAgo(0) })),
     ],
     '/containers/json': [{ ...listed, Id: 'old', Labels: { 'com.docker.swarm.task.id': 'old' } }, listed],
     '/containers/box/json': {
@@ -143,7 +143,6 @@ const ON_FAILURE = { policy: { Condition: 'on-failure' } };
 const FAILED_RESTART = {
   ServiceID: 'web',
   DesiredState: 'shutdown',
-  CreatedAt: minutesAgo(0),
   Spec: { ForceUpdate: 1 },
 };
 
