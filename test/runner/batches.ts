@@ -19,8 +19,8 @@ export interface Batch {
 const ALONE = /^test\/(bin|e2e|examples|package)\/|\.long\.test\.ts$/;
 
 /**
- * Other files share a process with the first of these folders that they are in. A further process costs a simulation
- * about seven CPU seconds, for imports and for warming up the compiler, so only large folders stand apart.
+ * The folders whose test files share a process, unless `ALONE` matches them. The first pattern that fits a file counts.
+ * Only large subfolders get their own process, because starting one costs up to about seven CPU seconds.
  */
 const FOLDERS = [
   /^test\/(sim\/deploys|lab\/permissions)(?=\/)/,

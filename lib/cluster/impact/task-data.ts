@@ -62,7 +62,8 @@ export function findUnlistedData(
 /** Whether a service needs this data. Jobs, global services and finished migrations don't need their old files. */
 function needsData(workload: WorkloadSeen, { service, file, stoppedContainer }: TaskDataSeen): boolean {
   const { name, mode, runsOn, isStarting, movement, disposablePaths = [] } = workload;
-  // A service has no task on any machine while it waits for a disk, as it does during `volumes keep`.
+  // A service without a running task hasn't ended if Swarm is still going to start one. During `volumes keep`, for
+  // example, the next task waits until its disk is ready.
   const expectsTask = isStarting || movement.unplaced > 0 || movement.update === 'running';
   const hasEnded = stoppedContainer !== undefined && runsOn.length === 0 && !expectsTask;
   return name === service && mode === 'replicated' && !hasEnded && !disposablePaths.some((path) => isBelow(path, file));

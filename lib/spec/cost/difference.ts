@@ -29,7 +29,10 @@ export function costDifference(from: ClusterSpec, to: ClusterSpec, ownPrices: Ow
   return { before: before.month, after: after.month, atMost: after.atMost };
 }
 
-/** An estimate leaves out the root volume of a user's own AMI, so a change to or from one must not look like a saving. */
+/**
+ * Returns the old spec, in which a group has its new AMI if either of its AMIs is the user's own. The estimate can't
+ * price the root volume of such an AMI, so only one of the two estimates would otherwise include that volume.
+ */
 function withComparableImages(from: ClusterSpec, to: ClusterSpec): ClusterSpec {
   const groups = Object.entries(from.groups).map(([name, group]) => {
     const next = to.groups[name] ?? group;
