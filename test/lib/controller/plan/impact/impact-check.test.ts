@@ -389,6 +389,11 @@ describe('data that is in no named volume', () => {
     }
   });
 
+  it('keeps a machine with a crashed container while the next task of its service starts', () => {
+    const taskData = [{ ...UPLOAD, stoppedContainer: 'c0ffeec0ffee' }];
+    assert.match(judgeData({ taskData }, terminate(W1), { runsOn: [], isStarting: true }), /docker cp c0ffeec0ffee:/);
+  });
+
   it('is unknown while a search is unfinished', () => {
     assert.equal(judgeData({ isUnfinished: true }, terminate(W1)), 'waits');
   });
