@@ -81,6 +81,14 @@ describe('a further stack of a project with roles', () => {
     assert.match(await team.run(2, 'deploy pr-3 --env-file plain.env'), SHARES_PRODUCTION);
   });
 
+  it("doesn't get production's role from the env file that `cdk.json` records for production", async () => {
+    const record = { 'everswarm:compose': { files: ['compose.yaml'], envFiles: ['prod.env'] } };
+    const files = { 'cdk.json': JSON.stringify({ context: record }), 'prod.env': 'ROLE=shop\n', '.env': '' };
+    using team = await openTeam({ ...compose({ web: server(`\${ROLE}`) }), ...files }, createClusterWithRoles());
+    await team.run(0, 'deploy');
+    assert.match(await team.run(2, 'deploy pr-1'), SHARES_PRODUCTION);
+  });
+
   it("doesn't get production's role from a shell that only exports the local `.env`, as direnv does", async () => {
     using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
     assert.match(await team.run(2, 'deploy pr-1', { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
