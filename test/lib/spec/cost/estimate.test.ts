@@ -123,6 +123,13 @@ describe('the difference between two specs', () => {
     assert.equal(((difference?.after ?? 0) - (difference?.before ?? 0)).toFixed(2), '1.76');
   });
 
+  it("counts a further machine in a group with the user's own AMI", () => {
+    const withSize = (size: number) =>
+      specOf(`allocation: { size: ${size} }, ami: { parameter: /my/ami, docker: install }`);
+    const difference = costDifference(withSize(1), withSize(3), NONE);
+    assert.equal(((difference?.after ?? 0) - (difference?.before ?? 0)).toFixed(2), '36.63');
+  });
+
   it('needs no prices if nothing with a price changes', () => {
     const unknown = 'allocation: { size: 1 }, instanceType: x9z.large';
     assert.equal(costDifference(specOf(unknown), specOf(`${unknown}, labels: { disk: ssd }`), NONE), undefined);
