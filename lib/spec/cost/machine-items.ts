@@ -1,6 +1,5 @@
 import { AMI_NAMES, type AmiName, namedAmi } from '../groups/ami.ts';
 import { machineCount } from '../groups/groups.ts';
-import { architectureOf } from '../groups/instance-type.ts';
 import { provisionedIops } from '../groups/provisioned-iops.ts';
 import type { GroupSpec, VolumeSpec } from '../spec.ts';
 import { type CostItem, costItem } from './item.ts';
@@ -42,11 +41,13 @@ function createVolumeCostItem(what: string, count: number, volume: VolumeSpec, o
 const ROOT_SIZES: Readonly<Record<AmiName, number>> = { 'ecs-optimized': 30, 'amazon-linux-2023': 8, 'debian-12': 8 };
 
 /** The root volume of a group's AMI. @returns `undefined` for the user's own AMI, whose size only EC2 knows */
-export function rootVolumeOfImage({ ami: { source }, instanceType }: GroupSpec): VolumeSpec | undefined {
+export function rootVolumeOfImage({ ami: { source } }: GroupSpec): VolumeSpec | undefined {
   if (source.kind === 'id') return undefined;
-  const name = AMI_NAMES.find((amiName) => {
-    const named = namedAmi(amiName, architectureOf(instanceType)).source;
-    return named.kind === 'parameter' && named.name === source.name;
-  });
+  const name = AMI_NAMES.find((amiName) =>
+    (['arm64', 'x86_64'] as const).some((architecture) => {
+      const named = namedAmi(amiName, architecture).source;
+      return named.kind === 'parameter' && named.name === source.name;
+    }),
+  );
   return name === undefined ? undefined : { sizeGiB: ROOT_SIZES[name], type: 'gp3' };
 }

@@ -123,6 +123,12 @@ describe('the difference between two specs', () => {
     assert.equal(((difference?.after ?? 0) - (difference?.before ?? 0)).toFixed(2), '1.76');
   });
 
+  it("counts only the instance when a group leaves the user's own AMI for another processor", () => {
+    const own = specOf('allocation: { size: 1 }, instanceType: t3.small, ami: { parameter: /my/ami, docker: install }');
+    const difference = costDifference(own, specOf('allocation: { size: 1 }, instanceType: t4g.small'), NONE);
+    assert.equal(((difference?.before ?? 0) - (difference?.after ?? 0)).toFixed(2), '2.92');
+  });
+
   it("counts a further machine in a group with the user's own AMI", () => {
     const withSize = (size: number) =>
       specOf(`allocation: { size: ${size} }, ami: { parameter: /my/ami, docker: install }`);
