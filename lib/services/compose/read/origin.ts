@@ -47,6 +47,8 @@ export function readMarks(text: string | undefined): OriginMarks | undefined {
 /**
  * Compares two projects. `other` means that they evidently differ. `moved` means that the folder differs, and without
  * Git they may be the same project or not.
+ * Known gap: marks from Git and marks without it count as the same. So `deploy` misses a renamed folder or another
+ * project if the folder has come under Git since the stack's services last changed.
  */
 export function compareMarks(previous: OriginMarks, current: OriginMarks): 'same' | 'moved' | 'other' {
   if (previous.computer !== undefined || current.computer !== undefined) {
