@@ -12,6 +12,8 @@ export interface SecretSource {
   readonly local: readonly LocalSecrets[];
   /** The stored files from which the deployment takes secrets. @default none */
   readonly fromStore?: readonly LocalSecrets[];
+  /** The files of this computer that stored files replace. @default none */
+  readonly hidden?: readonly LocalSecrets[];
 }
 
 /** A file from which the Compose files take secrets. */

@@ -92,7 +92,8 @@ export async function withStoredSecrets(
     stored: { paths: overlay.paths, disk },
     onSecrets: secretFiles.onSecrets,
     async withSource(bundle) {
-      const all = (await secretFiles.list(bundle)).map((one) => ({ ...one, file: storedAt(one.path) ?? one.file }));
+      const onDisk = await secretFiles.list(bundle);
+      const all = onDisk.map((one) => ({ ...one, file: storedAt(one.path) ?? one.file }));
       const local = all.filter(({ path, file }) => file !== undefined && overlay.keyAt(path) === undefined);
       const fromStore = all.filter(({ path }) => overlay.keyAt(path) !== undefined);
       const builds =
@@ -118,7 +119,8 @@ export async function withStoredSecrets(
           `${key} comes from this computer, because the store lacks it. To store it: ` +
           `\`everswarm secrets import ${of} ${key}\``,
       );
-      const secrets = { stored: { of, version: newest.version }, local, fromStore };
+      const hidden = onDisk.filter(({ path }) => overlay.keyAt(path) !== undefined);
+      const secrets = { stored: { of, version: newest.version }, local, fromStore, hidden };
       const leaks = [
         ...(bundle.results.leaks ?? []),
         ...findUnstoredBuildSettings(bundle),

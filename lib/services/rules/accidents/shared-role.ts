@@ -3,12 +3,12 @@
 import { ROLE_LABEL, STACK_LABEL } from '../../../base/names.ts';
 import { shortList } from '../../../base/text/few.ts';
 import type { ServiceUse } from '../../compose/results.ts';
+import type { LocalSecrets } from '../../compose/secret-source.ts';
 import type { PlannedState, ResultCheck } from '../result/planned-state.ts';
 import type { PlannedService } from '../rule.ts';
 import { objectToAccident } from './accident.ts';
 import { isFromProject } from './from-project.ts';
-import { isNamedForStack } from './shared-secrets.ts';
-import { equalsFallback, findFileBehindShell, isFromShell, readValuesOfFile } from './variable-sources.ts';
+import { equalsFallback, readValuesOfFile } from './variable-sources.ts';
 
 /** Objects when a stack first gets a role that another stack of its project has. */
 export const checkSharedRoles: ResultCheck = (state) => {
@@ -23,7 +23,8 @@ export const checkSharedRoles: ResultCheck = (state) => {
       found: `${stack} gets the same role as ${shortList(others)}: ${role}, so it ${rights}`,
       remedy:
         `a role of its own for ${stack}: write \`${ROLE_LABEL}: \${ROLE}\`, and give ROLE another value for it. ` +
-        'Previews may share a role that comes from the shell or from `--env-file` (`everswarm docs ci`)',
+        'Previews may share a role that the shell names, if no local env file has that role and their own stored ' +
+        'secrets name none (`everswarm docs ci`)',
       setting: `the role of ${stack}`,
       skip: `${role}:shared`,
       when: 'If these stacks should share the role',
@@ -32,35 +33,26 @@ export const checkSharedRoles: ResultCheck = (state) => {
 };
 
 /**
- * Whether a variable of the shell, or of an env file that is named for this stack, chooses the service's role. A workflow
- * does that to give all previews one role, so sharing that role is no accident.
+ * Whether a variable of the shell chooses the service's role. A workflow does that to give all previews one role, so
+ * sharing that role is no accident. No env file counts, not even a named one, because it may be a copy of production's.
  */
 function isRoleChosen({ name }: PlannedService, state: PlannedState): boolean {
   return (state.results.uses ?? []).some(
     (use) =>
-      use.service === name &&
-      use.path.at(-1) === ROLE_LABEL &&
-      !equalsFallback(use) &&
-      (isChosenInShell(use, state) || isInNamedFile(use, state)),
+      use.service === name && use.path.at(-1) === ROLE_LABEL && !equalsFallback(use) && isChosenInShell(use, state),
   );
 }
 
-function isInNamedFile({ name, value }: ServiceUse, { results, settings }: PlannedState): boolean {
-  if (value === undefined || settings === undefined) return false;
-  const named = (results.secrets?.local ?? []).filter((file) => isNamedForStack(file, settings.files));
-  return named.some((file) => readValuesOfFile(file).get(name) === value);
-}
-
 /**
- * Whether somebody has set the role's variable in the shell on purpose. If this stack's own stored secrets have that
- * variable, the shell doesn't count, because tools such as direnv may have exported production's `.env`. If the stack
- * borrows another stack's secrets with `--secrets-of`, the shell counts even with the same value as those secrets.
+ * Whether somebody has set the role's variable in the shell on purpose. Tools such as direnv export production's `.env`,
+ * so the value of a local file doesn't count, and neither does one that overrides this stack's own stored secrets.
  */
-function isChosenInShell(use: ServiceUse, { stack, results }: PlannedState): boolean {
-  const { stored, fromStore = [] } = results.secrets ?? {};
-  const behind = findFileBehindShell(use, results);
-  const isStored = behind !== undefined && fromStore.includes(behind.file);
-  return isStored ? stored?.of !== stack && use.value !== undefined : isFromShell(use, results);
+function isChosenInShell({ shell, value }: ServiceUse, { stack, results }: PlannedState): boolean {
+  const { stored, local = [], hidden = [], fromStore = [] } = results.secrets ?? {};
+  if (shell === undefined || value === undefined) return false;
+  const findIn = (files: readonly LocalSecrets[]) =>
+    files.flatMap((one) => (one.file?.hasVariables && readValuesOfFile(one).get(shell)) || []);
+  return !findIn([...local, ...hidden]).includes(value) && (stored?.of !== stack || findIn(fromStore).length === 0);
 }
 
 /** Lists the project's running stacks that have the role. The planned stack is among them if it has the role already. */

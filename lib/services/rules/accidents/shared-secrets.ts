@@ -19,13 +19,9 @@ import { objectToAccident } from './accident.ts';
 import { isFromProject } from './from-project.ts';
 import { isServerSecret, readValuesOfFile } from './variable-sources.ts';
 
-/** Whether the command's `--env-file`, or the record of this very stack in `cdk.json`, names a local file. */
-export const isNamedForStack = ({ isNamed }: LocalSecrets, files: ChosenFiles): boolean =>
-  isNamed && files.meansEnvFiles;
-
 /** Lists the local files of secrets that neither the command nor the stack's own record names. */
 export function listUnnamedFiles({ secrets }: TranslationResults, files: ChosenFiles): readonly LocalSecrets[] {
-  return (secrets?.local ?? []).filter((file) => !isNamedForStack(file, files));
+  return (secrets?.local ?? []).filter(({ isNamed }) => !(isNamed && files.meansEnvFiles));
 }
 
 /** Finds the other stacks that may come from the same files of secrets. */

@@ -72,31 +72,24 @@ describe('a further stack of a project with roles', () => {
     assert.equal(team.valueOf('pr-1_web', 'S3_BUCKET'), 'bucket-staging');
   });
 
-  it('shares a role that comes from a file of --env-file, unless that file leaves the default', async () => {
-    using team = await deployProduction(BY_VARIABLE);
-    team.commit('Add previews', { 'preview.env': 'ROLE=preview\n', 'plain.env': 'LEVEL=debug\n' });
-    await team.run(0, 'deploy pr-1 --env-file preview.env');
-    await team.run(0, 'deploy pr-2 --env-file preview.env');
-    assert.equal(team.valueOf('pr-2_web', 'S3_BUCKET'), 'bucket-preview');
-    assert.match(await team.run(2, 'deploy pr-3 --env-file plain.env'), SHARES_PRODUCTION);
-  });
-
-  it("doesn't get production's role from the env file that `cdk.json` records for production", async () => {
-    const record = { 'everswarm:compose': { files: ['compose.yaml'], envFiles: ['prod.env'] } };
-    const files = { 'cdk.json': JSON.stringify({ context: record }), 'prod.env': 'ROLE=shop\n', '.env': '' };
-    using team = await openTeam({ ...compose({ web: server(`\${ROLE}`) }), ...files }, createClusterWithRoles());
-    await team.run(0, 'deploy');
-    assert.match(await team.run(2, 'deploy pr-1'), SHARES_PRODUCTION);
+  it("shares a role from a file of --env-file only with --skip, because the file may copy production's", async () => {
+    using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
+    team.write({ '.env.qa': 'ROLE=shop\n' });
+    assert.match(await team.run(2, 'deploy qa --env-file .env.qa'), SHARES_PRODUCTION);
+    await team.run(0, 'deploy qa --env-file .env.qa --skip shop:shared');
+    assert.equal(team.valueOf('qa_web', 'S3_BUCKET'), 'bucket-shop');
   });
 
   it("doesn't get production's role from a shell that only exports the local `.env`, as direnv does", async () => {
     using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
-    assert.match(await team.run(2, 'deploy pr-1', { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
+    for (const line of ['deploy pr-1', 'deploy pr-1 --secrets-of staging'])
+      assert.match(await team.run(2, line, { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
   });
 
   it("doesn't let the shell replace its own stored role with production's", async () => {
     using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
     await team.run(0, 'deploy staging');
+    team.remove('.env');
     assert.match(await team.run(2, 'deploy staging', { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
   });
 });
