@@ -9,8 +9,8 @@ import { CAMPAIGN_SEEDS, FIRST_SEED_VARIABLE } from './campaign-seeds.ts';
 
 /** `campaign.test.ts` runs the seeds before this one. */
 const FIRST_FIXED = 5;
-/** CI stops at this seed, because each costs about 7 CPU seconds. `npm run test:all -- --slice seeds` runs the rest. */
-const SEEDS_IN_CI = 29;
+/** CI stops at this seed, to stay within its budget. `npm run test:all -- --slice seeds` runs the rest. */
+const SEEDS_IN_CI = 16;
 const SEEDS = Math.max(SEEDS_IN_CI, ...variants(CAMPAIGN_SEEDS));
 const firstSeed = process.env[FIRST_SEED_VARIABLE];
 const hasFixedSeeds = firstSeed === undefined;
