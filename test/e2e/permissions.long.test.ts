@@ -112,9 +112,9 @@ describe('a deployed cluster with only its own permissions', () => {
   });
 
   it('writes logs, without a denied request so far', async () => {
-    // The zones are chosen, the spec is applied, the table is protected, and the cluster is repaired.
+    // Five functions check the version, choose the zones, apply the spec, protect the table, and repair the cluster.
     const groups = lab.services.logs.store.list().filter(({ lines }) => lines.length > 0);
-    assert.equal(groups.length, 4);
+    assert.equal(groups.length, 5);
     await readTables(stage.clients.dynamodb);
     assert.deepEqual(denied.map(describeDecision), []);
   });
