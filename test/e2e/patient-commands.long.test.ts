@@ -84,7 +84,9 @@ describe('commands on a bad day', { skip: await unfitHost() }, () => {
       const { code, stdout, stderr } = await folder.everswarm(line.split(' '), { env });
       test.diagnostic(`${line}\n${stdout}${stderr}`);
       assert.deepEqual([code, stdout], [4, '']);
-      assert.match(stderr, /^error: permission denied: .*\n {2}You need .*everswarm-demo-us-east-1-operate.*\n$/);
+      const [error = '', ending = ''] = stderr.split(/(?<=\n)\n/);
+      assert.match(error, /^error: permission denied: .*\n {2}You need .*everswarm-demo-us-east-1-operate.*\n$/);
+      assert.match(ending, line === RESTORE ? /^No service was changed\./ : /^$/);
     }
     assert.equal((await folder.everswarm(['ps'], { env })).code, 0);
   });
