@@ -22,7 +22,13 @@ import type { FunctionRole } from './roles.ts';
 const CODE = `export async function handler() { console.log('a line'); throw new Error('for the queue'); }`;
 
 /** Parts of the logical IDs by which a function's role and log group are found. */
-const PARTS = ['ControllerReconcile', 'DeploymentHandler', 'NetworkZonesHandler', 'TableProtectionHandler'];
+const PARTS = [
+  'ControllerReconcile',
+  'DeploymentHandler',
+  'NetworkZonesHandler',
+  'TableProtectionHandler',
+  'VersionHandler',
+];
 
 /** Checks what Lambda does with a function's role: it writes the log, and sends failed events to the queue. */
 export interface FunctionCheck {

@@ -14,6 +14,7 @@ import { checkProtection } from './protection-check.ts';
 import { functionOf, type RoleStatement, type Roles, removePermission, rolesOf, statementsIn } from './roles.ts';
 import { everyFlavor, MANY_WORKERS } from './samples.ts';
 import { createStoreCheck, type StoreCheck } from './store-check.ts';
+import { checkVersion } from './version-check.ts';
 import { checkZones } from './zones-check.ts';
 
 const SPEC = everyFlavor();
@@ -36,7 +37,8 @@ async function deployed(template: Readonly<Record<string, unknown>> = TEMPLATE):
 const { world: world0, stack: stack0, roles: roles0 } = await deployed();
 const zones0 = functionOf(stack0, 'NetworkZonesHandler');
 const protection0 = functionOf(stack0, 'TableProtectionHandler');
-const functions0 = [roles0.reconcile, roles0.deployment, zones0, protection0];
+const version0 = functionOf(stack0, 'VersionHandler');
+const functions0 = [roles0.reconcile, roles0.deployment, zones0, protection0, version0];
 const covered = [...functions0.map(({ role }) => role), ...roles0.machines.values()];
 const statements = statementsIn(world0.directory, covered);
 
@@ -70,6 +72,8 @@ describe('every permission in the template', () => {
     assert.equal(await checkZones(world0, zones0), undefined);
     assert.equal(await functionCheck.run(protection0), undefined);
     assert.equal(await checkProtection(world0, protection0, stack0), undefined);
+    assert.equal(await functionCheck.run(version0), undefined);
+    assert.equal(await checkVersion(world0, version0, stack0), undefined);
   });
   after(async () => {
     await storeCheck?.stop();
@@ -114,6 +118,9 @@ describe('every permission in the template', () => {
     if (statement.role === protection0.role && service !== 'logs') {
       return await withoutIn(world0, statement, action, () => checkProtection(world0, protection0, stack0));
     }
+    if (statement.role === version0.role && service !== 'logs') {
+      return await withoutIn(world0, statement, action, () => checkVersion(world0, version0, stack0));
+    }
     if (action?.includes('BlockPublicAccess')) {
       const { world, roles } = await deployed();
       return await withoutIn(world, statement, action, () => checkBlockedAccess(world, roles, SPEC));
@@ -143,7 +150,7 @@ describe('every permission in the template', () => {
 
   async function checkWithout(statement: RoleStatement, action: string | undefined, service: string) {
     const kind = statement.role === roles0.reconcile.role ? 'reconcile' : 'deployment';
-    const user = [zones0, protection0].find(({ role }) => role === statement.role) ?? roles0[kind];
+    const user = [zones0, protection0, version0].find(({ role }) => role === statement.role) ?? roles0[kind];
     return await withoutIn(world0, statement, action, () =>
       service === 'dynamodb' ? storeCheck.run(user, whole.storeMethods[kind]) : functionCheck.run(user),
     );
