@@ -11,6 +11,7 @@ const place = { machine: process.env['MACHINE'] ?? '', container: 'one' };
 const containers: Partial<ContainerRunner> = {
   execute: (command, streams) => executeInContainer(cluster, { ...command, ...place }, streams),
 };
-const operator: Partial<Operator> = { cluster: cluster.cluster };
+const store: Partial<Operator['store']> = { inventory: async () => undefined };
+const operator = { cluster: cluster.cluster, store } as Operator;
 const connect = async () => ({ containers, operator }) as ClusterConnection;
 process.exitCode = await runCli({ ...systemWorld('test'), connect }, process.argv.slice(2));
