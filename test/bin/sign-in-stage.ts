@@ -12,6 +12,12 @@ import { text } from 'node:stream/consumers';
 export const ROOT = join(import.meta.dirname, '..', '..');
 export const ACCOUNT = '111111111111';
 export const KEYS = { AWS_ACCESS_KEY_ID: 'ENV', AWS_SECRET_ACCESS_KEY: 'x' };
+const CDK = join(ROOT, 'node_modules', 'aws-cdk', 'bin', 'cdk');
+/**
+ * The milliseconds before the first answer in a tunnel of `cdk`, as from a distant Region. `cdk` lacks our `TunnelAgent`,
+ * so Node.js 26 drops its tunnel if the answer comes at once.
+ */
+const CDK_LATENCY = 250;
 const ROLE = `role_arn = arn:aws:iam::${ACCOUNT}:role/admin`;
 const SSO = `sso_region = eu-west-1\nsso_account_id = ${ACCOUNT}\nsso_role_name = admin`;
 const [PAST, FUTURE] = ['2020-01-01T00:00:00Z', '2099-01-01T00:00:00Z'];
@@ -140,6 +146,7 @@ export async function createSignInStage() {
     isProxied: boolean;
   }[] = [];
   const tunnels = new Set<number | undefined>();
+  let latency = 0;
   const serve: RequestListener = async (request, response) => {
     const [, key, region, service] =
       /Credential=(\w+)\/\d+\/([\w-]+)\/(\w+)/.exec(request.headers.authorization ?? '') ?? [];
@@ -156,7 +163,8 @@ export async function createSignInStage() {
     const far = connect(securePort, '127.0.0.1', () => {
       tunnels.add(far.localPort);
       client.write('HTTP/1.1 200 OK\r\n\r\n');
-      client.pipe(far).pipe(client);
+      client.pipe(far);
+      setTimeout(() => far.pipe(client), latency);
     }).on('error', () => client.destroy());
   });
   const [port, securePort, proxyPort] = [await listen(plain), await listen(secure), await listen(proxy)];
@@ -178,6 +186,7 @@ export async function createSignInStage() {
   async function node(words: readonly string[], variables: object, typed?: string) {
     calls.length = 0;
     tunnels.clear();
+    latency = words[0] === CDK ? CDK_LATENCY : 0;
     write('runs', '');
     rmSync(join(home, '.cdk'), { recursive: true, force: true });
     const terminal = typed === undefined ? [] : ['--require', './terminal.cjs'];
@@ -207,11 +216,7 @@ export async function createSignInStage() {
     everswarm: (line: string, variables: object, typed?: string) =>
       node([join(ROOT, 'bin', 'everswarm.ts'), ...line.split(' ')], variables, typed),
     cdk: (line: string, variables: object, typed?: string) =>
-      node(
-        [join(ROOT, 'node_modules', 'aws-cdk', 'bin', 'cdk'), ...line.split(' '), '--no-notices'],
-        { CDK_DISABLE_VERSION_CHECK: '1', ...variables },
-        typed,
-      ),
+      node([CDK, ...line.split(' '), '--no-notices'], { CDK_DISABLE_VERSION_CHECK: '1', ...variables }, typed),
     stop() {
       for (const server of [plain, secure, proxy]) server.close().closeAllConnections();
       rmSync(home, { recursive: true });
