@@ -195,7 +195,7 @@ describe('the real CDK command line', () => {
     await listener.stop();
   });
 
-  test('destroys the cluster and leaves nothing behind', async (t) => {
+  test("destroys the cluster, and leaves only backups and the containers' logs", async (t) => {
     // A run at midnight UTC has the daily backups, which outlive the stack.
     const backups = () =>
       lab.region.internals.ec2.snapshots.filter(({ tags }) => tags.has('aws:dlm:lifecycle-policy-id'));
@@ -205,7 +205,7 @@ describe('the real CDK command line', () => {
     assert.equal(code, 0, said);
     t.diagnostic(`destroy: ${seconds.toFixed(1)} s`);
     assert.match(said, /Everswarm-demo: destroyed/);
-    assert.deepEqual(await leftIn(lab, clients), {});
+    assert.match(JSON.stringify(await leftIn(lab, clients)), /^{"logs":\["Everswarm-demo-SwarmContainerLogs[\w-]+"]}$/);
     assert.deepEqual(
       belongingTo(lab.region, 'demo'),
       backups()
