@@ -120,13 +120,13 @@ describe('the package on Windows', { skip: (await unfitHost()) || unfitForWine()
   });
 
   it("keeps Windows' line ends that run already, and replaces a broken script as the plan says", async () => {
-    const deploy = (copy: string) => node(copy, `${PROGRAM} deploy old --yes`, { FIXED: 'old' });
+    const deploy = (copy: string, option = '') => node(copy, `${PROGRAM} deploy old --yes${option}`, { FIXED: 'old' });
     // Without Git, the files are sent as version 0.3.0 sent them.
     renameSync(at('crlf', '.git'), at('git'));
     await deploy('crlf');
     renameSync(at('git'), at('crlf', '.git'));
-    for (const copy of ['crlf', 'linux']) {
-      const said = await deploy(copy);
+    // Only --verbose repeats the note of the last release.
+    for (const said of [await deploy('crlf'), await deploy('linux', ' --verbose')]) {
       assert.match(said, /nothing to change/);
       assert.match(said, /run\.sh.*To replace such a file/);
     }
