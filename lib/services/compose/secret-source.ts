@@ -12,7 +12,10 @@ export interface SecretSource {
   readonly local: readonly LocalSecrets[];
   /** The stored files from which the deployment takes secrets. @default none */
   readonly fromStore?: readonly LocalSecrets[];
-  /** The files of this computer that stored files replace. @default none */
+  /**
+   * The local files, such as `.env`, whose content the deployment ignores because the stored secrets have a file with the
+   * same path. A rule compares them with the shell's variables, which direnv may have taken from them. @default none
+   */
   readonly hidden?: readonly LocalSecrets[];
 }
 

@@ -47,8 +47,8 @@ export function readMarks(text: string | undefined): OriginMarks | undefined {
 /**
  * Compares two projects. `other` means that they evidently differ. `moved` means that the folder differs, and without
  * Git they may be the same project or not.
- * Known gap: marks from Git and marks without it count as the same. So `deploy` misses a renamed folder or another
- * project if the folder has come under Git since the stack's services last changed.
+ * Known gap: if only one of the two projects is in a Git repository, they can't be compared, and count as the same. So
+ * if a stack's services were last deployed without Git, `deploy` with Git misses a renamed folder or another project.
  */
 export function compareMarks(previous: OriginMarks, current: OriginMarks): 'same' | 'moved' | 'other' {
   if (previous.computer !== undefined || current.computer !== undefined) {

@@ -44,8 +44,8 @@ function isRoleChosen({ name }: PlannedService, state: PlannedState): boolean {
 }
 
 /**
- * Whether somebody has set the role's variable in the shell on purpose. Tools such as direnv export production's `.env`,
- * so the value of a local file doesn't count, and neither does one that overrides this stack's own stored secrets.
+ * Whether somebody has set the role's variable in the shell on purpose. Tools such as direnv export production's `.env`.
+ * So the answer is no if a local env file has the same value, or if this stack's own stored secrets set the variable.
  */
 function isChosenInShell({ shell, value }: ServiceUse, { stack, results }: PlannedState): boolean {
   const { stored, local = [], hidden = [], fromStore = [] } = results.secrets ?? {};
