@@ -22,6 +22,12 @@ describe('npm run bench', () => {
     assert.match(stderr, /no benchmark "volume".*\nvolumes /s);
   });
 
+  it('refuses an unknown option in one line, and says where the known ones are', () => {
+    const { status, stderr } = bench('deploy', '--round');
+    assert.equal(status, 2);
+    assert.match(stderr, /^Unknown option '--round'.* lab\/bench\/deploy\/main\.ts\.\n$/);
+  });
+
   it('refuses an unknown fault before it starts a lab, and lists the known ones', () => {
     const { status, stderr } = bench('verify', '--fault', 'docker');
     assert.equal(status, 2);
