@@ -23,6 +23,8 @@ const ALONE = /^test\/(bin|e2e|examples|package)\/|\.long\.test\.ts$/;
  * Only large subfolders get their own process, because starting one costs up to about seven CPU seconds.
  */
 const FOLDERS = [
+  // These tests start Git thousands of times, and each start costs more in a process that has much memory.
+  /^test\/sim\/deploys\/from(?=\/)/,
   /^test\/(sim\/deploys|lab\/permissions)(?=\/)/,
   /^test\/lib\/(aws\/store|controller\/plan|infra\/constructs)(?=\/)/,
   /^test(\/lib)?\/[^/]+(?=\/)/,
