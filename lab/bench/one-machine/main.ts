@@ -116,7 +116,7 @@ async function makeReleases(project: Project, outside: Outside): Promise<void> {
   ]);
   assert.match((await project.deploy()).transcript, /exit code 0.*new\.example\.com has no certificate yet/s);
   await edit(project, 'compose.yaml', [',new.example.com', '']);
-  await deploy(project);
+  assert.match((await project.deploy()).transcript, /exit code 0.*app loses the URL new\.example\.com/s);
   assert.equal(await project.tasks(), tasks);
   await project.everswarm('status');
 
