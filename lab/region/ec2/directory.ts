@@ -25,6 +25,7 @@ export function managedInstance(world: Ec2World, instanceId: string): ManagedIns
 export function metadataOf(world: Ec2World, instanceId: string): MachineMetadata | undefined {
   const instance = world.instances.get(instanceId);
   if (!alive(instance)) return undefined;
+  const { userData } = instance;
   return {
     instanceId,
     privateIp: instance.privateIp,
@@ -33,7 +34,10 @@ export function metadataOf(world: Ec2World, instanceId: string): MachineMetadata
     region: world.context.region,
     imageId: instance.imageId,
     instanceType: instance.type,
-    userData: userDataText(instance),
+    // Each check of a machine's permissions asks for its role, and must not pay for the decompression.
+    get userData() {
+      return userDataText({ userData });
+    },
     tags: Object.fromEntries(instance.tags),
     role: roleOf(world, instance),
   };
