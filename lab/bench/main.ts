@@ -25,6 +25,6 @@ else {
 
 function explainUsage(error: unknown): void {
   if (!(error instanceof TypeError && 'code' in error && String(error.code).startsWith('ERR_PARSE_ARGS_'))) throw error;
-  console.error(`${error.message}. The options of "${name}" are at the top of lab/bench/${program}.`);
+  console.error(`${error.message}. The options of "${name}" are in lab/bench/${program}.`);
   process.exitCode = 2;
 }
