@@ -13,8 +13,8 @@ export interface SecretSource {
   /** The stored files from which the deployment takes secrets. @default none */
   readonly fromStore?: readonly LocalSecrets[];
   /**
-   * The local files, such as `.env`, whose content the deployment ignores because the stored secrets have a file with the
-   * same path. A rule compares them with the shell's variables, which direnv may have taken from them. @default none
+   * The local files, such as `.env`, whose content the deployment ignores because a stored file or `--env-file` takes
+   * their place. A rule compares them with the shell's variables, which direnv may have taken from them. @default none
    */
   readonly hidden?: readonly LocalSecrets[];
 }

@@ -1,4 +1,4 @@
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { Bundle } from '../../compose/bundle.ts';
 import { type GitFacts, inspectByReading, type SecretUse } from '../../compose/local-files.ts';
 import { STANDARD_INPUT } from '../../compose/read/parse-files.ts';
@@ -71,6 +71,15 @@ export class SecretFiles {
     const all = await this.list(bundle);
     return all.filter(({ uses, isNamed }) => hasReferences || isNamed || uses.has('env_file') || uses.has('secret'));
   }
+}
+
+/** Lists the project's `.env` if `--env-file` takes its place. A pipe is left out, because reading it may never end. */
+export async function listDisplacedEnvFile(options: ProjectOptions): Promise<readonly LocalSecrets[]> {
+  const path = join(folderOf(options), '.env');
+  if (!options.envFiles?.length || (await diskOf(options).inspect(path))?.kind !== 'file') return [];
+  const files = new SecretFiles(options);
+  files.onSecrets(path, 'variables');
+  return await files.list();
 }
 
 /** Reads a local file in the form in which it would be stored. Returns `undefined` if it is missing or unreadable. */

@@ -17,7 +17,14 @@ import type { Variables } from '../../compose/variables/use.ts';
 import type { ComposeFiles } from '../../model/options.ts';
 import { findUnstoredBuildSettings } from './build-settings.ts';
 import { changesBetween, describeChangedVariables } from './differences.ts';
-import { diskOf, folderOf, readLocal, SecretFiles, selectUntrackedSecrets } from './local-secrets.ts';
+import {
+  diskOf,
+  folderOf,
+  listDisplacedEnvFile,
+  readLocal,
+  SecretFiles,
+  selectUntrackedSecrets,
+} from './local-secrets.ts';
 import { type LocalFileReader, overlayStoredSecrets } from './overlay.ts';
 import { describeExcludedEnvFiles, unreadNotes } from './readers.ts';
 import type { SecretsVersion } from './stored-files.ts';
@@ -35,7 +42,8 @@ export function withLocalSecrets(files: ComposeFiles, secretFiles: SecretFiles):
         ...describeExcludedEnvFiles(read),
       ];
       const notes = [...bundle.notes, ...describeEnvFileOptionLimit(files, local), ...unread];
-      return { ...bundle, notes, results: { ...bundle.results, secrets: { stored: undefined, local } } };
+      const secrets = { stored: undefined, local, hidden: await listDisplacedEnvFile(files) };
+      return { ...bundle, notes, results: { ...bundle.results, secrets } };
     },
   };
 }
@@ -119,7 +127,8 @@ export async function withStoredSecrets(
           `${key} comes from this computer, because the store lacks it. To store it: ` +
           `\`everswarm secrets import ${of} ${key}\``,
       );
-      const hidden = onDisk.filter(({ path }) => overlay.keyAt(path) !== undefined);
+      const overlaid = onDisk.filter(({ path }) => overlay.keyAt(path) !== undefined);
+      const hidden = [...overlaid, ...(await listDisplacedEnvFile(files))];
       const secrets = { stored: { of, version: newest.version }, local, fromStore, hidden };
       const leaks = [
         ...(bundle.results.leaks ?? []),

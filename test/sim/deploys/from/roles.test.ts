@@ -72,6 +72,21 @@ describe('a further stack of a project with roles', () => {
     assert.equal(team.valueOf('pr-1_web', 'S3_BUCKET'), 'bucket-staging');
   });
 
+  it("shares the previews' role that the shell names, although the local `.env` has production's", async () => {
+    using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
+    for (const stack of ['pr-1', 'pr-2'])
+      await team.run(0, `deploy ${stack} --secrets-of staging`, { shell: { ROLE: 'preview' } });
+    assert.equal(team.valueOf('pr-2_web', 'S3_BUCKET'), 'bucket-preview');
+  });
+
+  it('shares the role that the shell names if its own stored secrets name none', async () => {
+    using team = await deployProduction(BY_VARIABLE);
+    await team.run(0, 'deploy pr-1', { shell: { ROLE: 'preview' } });
+    await team.run(0, 'secrets import pr-2 .env');
+    await team.run(0, 'deploy pr-2', { shell: { ROLE: 'preview' } });
+    assert.equal(team.valueOf('pr-2_web', 'S3_BUCKET'), 'bucket-preview');
+  });
+
   it("shares a role from a file of --env-file only with --skip, because the file may copy production's", async () => {
     using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
     team.write({ '.env.qa': 'ROLE=shop\n' });
@@ -84,6 +99,16 @@ describe('a further stack of a project with roles', () => {
     using team = await deployProduction({ web: server(`\${ROLE}`) }, 'ROLE=shop\n');
     for (const line of ['deploy pr-1', 'deploy pr-1 --secrets-of staging'])
       assert.match(await team.run(2, line, { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
+  });
+
+  it("doesn't get production's role from an exported `.env` that --env-file has displaced", async () => {
+    using team = await deployProduction({ web: { ...server(`\${ROLE}`), env_file: [] } }, 'ROLE=shop\n');
+    team.write({ '.env.qa': 'ROLE=staging\n' });
+    for (const line of ['deploy qa --env-file .env.qa', 'deploy qa --env-file .env.qa --secrets-of staging'])
+      assert.match(await team.run(2, line, { shell: { ROLE: 'shop' } }), SHARES_PRODUCTION);
+    for (const stack of ['pr-1', 'pr-2'])
+      await team.run(0, `deploy ${stack} --env-file .env.qa`, { shell: { ROLE: 'preview' } });
+    assert.equal(team.valueOf('pr-2_web', 'S3_BUCKET'), 'bucket-preview');
   });
 
   it("doesn't let the shell replace its own stored role with production's", async () => {
