@@ -116,7 +116,9 @@ async function makeReleases(project: Project, outside: Outside): Promise<void> {
   ]);
   assert.match((await project.deploy()).transcript, /exit code 0.*new\.example\.com has no certificate yet/s);
   await edit(project, 'compose.yaml', [',new.example.com', '']);
-  assert.match((await project.deploy()).transcript, /exit code 0.*app loses the URL new\.example\.com/s);
+  const { code, transcript } = await project.deploy();
+  const lostUrl = 'warning: app loses the URL new.example.com, so no service will answer there';
+  assert.deepEqual([code, transcript.match(/warning:.*/g)], [0, [lostUrl]]);
   assert.equal(await project.tasks(), tasks);
   await project.everswarm('status');
 
