@@ -73,7 +73,10 @@ export class SecretFiles {
   }
 }
 
-/** Lists the project's `.env` if `--env-file` takes its place. A pipe is left out, because reading it may never end. */
+/**
+ * Returns the project's `.env` if the deployment ignores it because of `--env-file`, and otherwise an empty list. It must
+ * be a regular file, because reading a named pipe can block forever.
+ */
 export async function listDisplacedEnvFile(options: ProjectOptions): Promise<readonly LocalSecrets[]> {
   const path = join(folderOf(options), '.env');
   if (!options.envFiles?.length || (await diskOf(options).inspect(path))?.kind !== 'file') return [];
